@@ -59,7 +59,7 @@ def check(name, function):
     except Exception as error:  # any client exception fails the check
         outcome, detail = "FAIL", f": {type(error).__name__}: {error}"
         failed.append(name)
-    print(f"{outcome} {name} ({time.monotonic() - start:.1f} s){detail}", flush=True)
+    print(f"{outcome} {name} ({time.monotonic() - start:.1f} s){detail}\n", end="", flush=True)
 
 
 def skip(name, reason):

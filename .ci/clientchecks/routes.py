@@ -24,7 +24,7 @@ class Route:
     endpoint: str
     keys: dict  # the values of KEY_NAMES
     authority: str = ""  # the CA certificate that clients must trust
-    data: str = ""  # the cluster's data directory
+    data: str = ""  # the server's first disk
     console: str = ""
 
 
@@ -39,28 +39,28 @@ def external(_work):
 
 @contextlib.contextmanager
 def http(work, *options):
-    """Starts ./cyxcloud dev on free ports."""
-    data, port = os.path.join(work, "data"), free_port()
-    command = [CYXCLOUD, "dev", "--data", data, "--port", str(port), *options]
+    """Starts ./cyxcloud server on four directories and a free port."""
+    disks, port = [os.path.join(work, f"d{number}") for number in range(1, 5)], free_port()
+    command = [CYXCLOUD, "server", "--address=127.0.0.1", f"--port={port}", *disks, *options]
     command.append("--set=notifications.targets=uploads=kafka:uploads")  # for the console's tests
-    ports = ("BROKER_PORT", "BROKER_CONTROLLER_PORT", "PLACEMENT_PORT", "DEV_NODE_PORT")
-    env = {f"CYXCLOUD_{name}": "0" for name in ports}
-    with tempfile.TemporaryFile("a+b") as log, running(command, log, env) as process:
+    with tempfile.TemporaryFile("a+b") as log, running(command, log) as process:
 
-        def console():  # printed when the cluster is ready
+        def console():
             log.seek(0)
-            return re.search(r"console +(http\S+)\s", log.read().decode("utf-8", "replace"))
+            output = log.read().decode("utf-8", "replace")
+            return "Ready in" in output and re.search(r"(?m)^  console +(http\S+:(\d+))", output)
 
-        wait_until(lambda: console() and listens(port), process, log, START_SECONDS_MAX)
+        # The console starts after the server is ready.
+        wait_until(lambda: console() and listens(int(console()[2])), process, log, START_SECONDS_MAX)
         endpoint = f"http://127.0.0.1:{port}"
-        yield Route("http", endpoint, read_keys(data), data=data, console=console()[1])
+        yield Route("http", endpoint, read_keys(disks[0]), data=disks[0], console=console()[1])
 
 
 @contextlib.contextmanager
-def tls(work):
+def tls(work, *options):
     authority, certificate, key = issue_certificate(work)
     settings = (f"--set=gateway.tlsCertificate={certificate}", f"--set=gateway.tlsKey={key}")
-    with http(work, *settings) as route:
+    with http(work, *options, *settings) as route:
         endpoint = route.endpoint.replace("http:", "https:")
         # The console uses TLS too, and Chromium does not trust the test CA.
         changes = {"endpoint": endpoint, "authority": authority, "console": ""}
@@ -121,14 +121,14 @@ def issue_certificate(work):
         return files
 
     authority, authority_key = create("ca", ["keyUsage=critical,keyCertSign"])
-    names = f"subjectAltName=IP:127.0.0.1,DNS:{DOMAIN},DNS:*.{DOMAIN}"
+    names = f"subjectAltName=IP:127.0.0.1,DNS:localhost,DNS:{DOMAIN},DNS:*.{DOMAIN}"
     extensions = [names, "basicConstraints=critical,CA:FALSE"]
     return authority, *create("s3", extensions, "-CA", authority, "-CAkey", authority_key)
 
 
 def read_keys(data):
     profiles = configparser.ConfigParser(interpolation=None)
-    profiles.read(os.path.join(data, "credentials"))
+    profiles.read(os.path.join(data, "cluster", "credentials"))
     return {name: profiles["default"][name] for name in KEY_NAMES}
 
 

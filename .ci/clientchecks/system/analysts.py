@@ -35,7 +35,7 @@ def consumer_checks(data, endpoint, _tree, _big, work):
     request_ids = []
 
     def prepare():
-        issued = run(CYXCLOUD, "pki", "analyst", bucket, "--data", data)
+        issued = run(CYXCLOUD, "pki", "analyst", bucket, "--data", data, "--to", work)
         write(config, issued[issued.index("# Read-only") :].encode())
         put(f"{endpoint}/{bucket}")
         request_ids.append(put(f"{endpoint}/{bucket}/key"))

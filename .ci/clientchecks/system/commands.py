@@ -26,7 +26,7 @@ def readme_checks(data, endpoint, tree, big, work):
     path = os.path.dirname(find_aws() or "") + os.pathsep + os.environ["PATH"]
 
     def run_documented(command):
-        here = command.replace("http://127.0.0.1:9000", endpoint).replace("~/objects/cluster", "data")
+        here = command.replace("http://127.0.0.1:9000", endpoint).replace("~/objects", "data")
         keys = "unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY"  # as in a new terminal
         run("bash", "-c", f"cd {directory} && {keys} && {here}", env={"PATH": path})
 

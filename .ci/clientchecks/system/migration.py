@@ -39,6 +39,7 @@ def migration_checks(boto3, _endpoint, _tree, _big, work):
                 check("migration: at least as fast as rclone", FromMinio(source, target).speed)
         with Store(boto3, "seaweedfs", work) as source:
             check("migration: SeaweedFS", FromSeaweed(source, target).copy)
+        target.kill()
 
 
 class Migration:

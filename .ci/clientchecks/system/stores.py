@@ -109,11 +109,9 @@ class Store(contextlib.ExitStack):
         self.process.wait()
 
     def _cyxcloud(self):
-        # The variables of a development cluster are not for a server.
-        unset = [f"--unset={name}" for name in os.environ if name.startswith("CYXCLOUD_")]
-        keys = [f"CYXCLOUD_ROOT_ACCESS_KEY={ROOT}", f"CYXCLOUD_ROOT_SECRET_KEY={SECRET}"]
+        env = {"CYXCLOUD_ROOT_ACCESS_KEY": ROOT, "CYXCLOUD_ROOT_SECRET_KEY": SECRET}
         options = ["--address=127.0.0.1", f"--port={self.port}", self.directory]
-        return ["env", *unset, *keys, CYXCLOUD, "server", *options], {}
+        return [CYXCLOUD, "server", *options], env
 
     def _minio(self):
         env = {"ROOT_USER": ROOT, "ROOT_PASSWORD": SECRET, "CI_CD": "on", "UPDATE": "off", "BROWSER": "off"}

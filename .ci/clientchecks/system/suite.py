@@ -1,8 +1,10 @@
 """Runs the checks of the system's clients."""
 
+import itertools
 import os
 import shutil
 import sys
+from concurrent.futures import ThreadPoolExecutor
 
 from clientchecks.harness import skip
 from clientchecks.system import analysts, commands, migration, mounts, sdks
@@ -33,6 +35,11 @@ CLIENTS = {
     "migration": (lambda route: route.data and find_boto3(), migration.migration_checks),
     "hadoop": (lambda _: shutil.which("mvn"), sdks.hadoop_checks),
 }
+# These mostly wait for one request after another, each in a bucket of its own.
+CONCURRENT = {"system-aws", "system-boto3", "s3cmd", "system-rclone", "restic", "s3fs-fuse"}
+CONCURRENCY = 3
+# The conda environment of each client that needs one.
+ENVIRONMENTS = {"analysts": "analysts", "migration": "sources"}
 
 
 def run_clients(names, route, work):
@@ -40,12 +47,17 @@ def run_clients(names, route, work):
     tree, big = os.path.join(work, "tree"), os.path.join(work, "big")
     make_tree(tree)
     make_big(big)
-    for name in names:
+
+    def run_client(name):
         find, checks = CLIENTS[name]
         if tool := find(route):
             checks(tool, route.endpoint, tree, big, work)
         else:
             skip(name, "not installed")
+
+    for is_concurrent, group in itertools.groupby(names, CONCURRENT.__contains__):
+        with ThreadPoolExecutor(CONCURRENCY) as threads:
+            list((threads.map if is_concurrent else map)(run_client, group))
 
 
 def isolate(route, work):

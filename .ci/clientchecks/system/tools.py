@@ -48,7 +48,8 @@ def mounted(directory, *command, env=None):
         try:
             yield directory
         finally:
-            run("fusermount", "-u", directory)
+            # Lazily, because a command that another thread is starting may still hold a file open.
+            run("fusermount", "-uz", directory)
             process.wait(MOUNT_SECONDS_MAX)
 
 

@@ -1,14 +1,14 @@
-// The cluster pages, on a development cluster. server.test.js changes the disks and machines of its own cluster.
+// The cluster pages, on a server with four disks. server.test.js changes the disks and machines of its own cluster.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { as, createUser, root } from './harness.js';
 
-const NODE = 'dc1-n1';
+const NODE = 'm1-d1';
 
 test('root sees the cluster, now and earlier', () => as(root, async (tab) => {
   await tab.open('');
   await tab.see('What may fail right now');
-  await tab.see('14 of 14');
+  await tab.see('4 of 4');
   await tab.checkAccessibility('overview');
   await tab.page.locator(`[data-key="${NODE}"]`).click();
   await tab.see('Last heartbeat');
@@ -20,7 +20,7 @@ test('root sees the cluster, now and earlier', () => as(root, async (tab) => {
   await tab.see('What may fail right now');
 }));
 
-test('root controls nodes and rebalancing', () => as(root, async (tab) => {
+async function controlNode(tab) {
   await tab.open('disks');
   await tab.checkAccessibility('nodes');
   await tab.click('Maintenance ' + NODE);
@@ -31,7 +31,17 @@ test('root controls nodes and rebalancing', () => as(root, async (tab) => {
   await tab.fill('Unused storage classes', 'NO_SUCH_CLASS');
   await assert.rejects(tab.submit('Drain'));
   await tab.click('Cancel');
+}
 
+test('root controls the nodes of a cluster without machines', () => as(root, async (tab) => {
+  await tab.page.setRequestInterception(true);
+  tab.page.on('request', (request) => (request.url().endsWith('/machines') ? request.respond({ status: 409, body: '{}' }) : request.continue()));
+  await controlNode(tab);
+  await tab.see('Storage nodes');
+}));
+
+test('root controls disks and rebalancing', () => as(root, async (tab) => {
+  await controlNode(tab);
   await tab.open('background');
   await tab.click('Pause rebalancing');
   await tab.click('Resume rebalancing');

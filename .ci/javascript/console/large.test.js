@@ -1,5 +1,5 @@
 // A 1 GiB upload, and the time to the first page of a large bucket. CYX_LONG=1 raises that bucket to a million keys.
-// `bench fill` creates them if CYX_CLI names the launcher, and CYX_DATA the data directory of a development cluster.
+// `bench fill` creates them if CYX_CLI names the launcher, and CYX_DATA a disk of the server.
 // Otherwise they are uploaded, which takes about ten times as long.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';

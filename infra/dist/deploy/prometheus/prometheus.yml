@@ -1,4 +1,4 @@
-# Scrapes a `./cyxcloud dev` cluster that uses ./data. Start Prometheus from the same directory:
+# Scrapes a `cyxcloud server` or `cyxcloud dev` on this machine:
 #   prometheus --config.file=infra/dist/deploy/prometheus/prometheus.yml --storage.tsdb.path=data/prometheus
 # For other clusters, list each process under static_configs as host:metrics.port, with a role label.
 global:
@@ -8,5 +8,6 @@ rule_files:
   - alerts.yml
 scrape_configs:
   - job_name: cyxcloud
-    file_sd_configs:
-      - files: [../../../data/metrics/*.json]
+    static_configs:
+      - targets: ["127.0.0.1:9600"]
+        labels: {role: server}

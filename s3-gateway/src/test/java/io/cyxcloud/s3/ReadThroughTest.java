@@ -2,6 +2,7 @@ package io.cyxcloud.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketSetting;
@@ -46,6 +47,9 @@ class ReadThroughTest implements ReadThrough.Source {
               {"Effect": "Allow", "Principal": "*", "Action": "s3:*",
                "Resource": ["arn:aws:s3:::live", "arn:aws:s3:::live/*"]},
               {"Effect": "Deny", "Principal": "*", "Resource": "arn:aws:s3:::live/*",
+               "Action": "s3:UpdateObjectEncryption",
+               "Condition": {"StringEquals": {"s3:x-amz-server-side-encryption-aws-kms-key-id": "denied"}}},
+              {"Effect": "Deny", "Principal": "*", "Resource": "arn:aws:s3:::live/*",
                "Action": ["s3:GetObject", "s3:GetObjectVersion", "s3:GetObjectAcl",
                           "s3:GetObjectTagging", "s3:DeleteObjectTagging"],
                "Condition": {"StringEquals": {"s3:ExistingObjectTag/kind": "secret"}}}]}
@@ -55,6 +59,7 @@ class ReadThroughTest implements ReadThrough.Source {
     private final BucketId bucket = new BucketId(UUID.randomUUID());
     private final List<String> pulled = new ArrayList<>();
     private S3Dispatcher gateway;
+    private String body = "";
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
@@ -90,6 +95,18 @@ class ReadThroughTest implements ReadThrough.Source {
     }
 
     @Test
+    void anEncryptionUpdatePullsOnlyOnceItsDocumentIsAllowed() throws IOException {
+        body =
+                "<ObjectEncryption><SSE-KMS><KMSKeyArn>denied</KMSKeyArn></SSE-KMS></ObjectEncryption>";
+        assertThat(status("PUT", "plain?encryption", Map.of())).isEqualTo(403);
+        assertThat(pulled).isEmpty();
+        body = body.replace("denied", "absent");
+        assertThatThrownBy(() -> status("PUT", "plain?encryption", Map.of()))
+                .hasMessage("key absent does not exist");
+        assertThat(pulled).containsExactly("plain");
+    }
+
+    @Test
     void aDeniedCopyPullsNeitherKey() throws IOException {
         assertThat(status("PUT", "copy", Map.of("x-amz-copy-source", "live/secret")))
                 .isEqualTo(403);
@@ -110,11 +127,12 @@ class ReadThroughTest implements ReadThrough.Source {
         String target = "/live/" + key;
         Map<String, String> headers = new TreeMap<>(extra);
         headers.put("host", "localhost");
+        headers.put("content-length", String.valueOf(body.length()));
         ProbedGateway.sign(method, target, headers, System.currentTimeMillis(), MemoryBackend.USER);
         RequestHead head = RequestHead.of(method, target, Headers.of(headers));
         Peer peer = new Peer("10.0.0.1", true);
         try {
-            return gateway.dispatch(head, MemoryBackend.body(""), peer, new RequestContext("id"))
+            return gateway.dispatch(head, MemoryBackend.body(body), peer, new RequestContext("id"))
                     .status();
         } catch (S3Exception e) {
             return e.error().status();

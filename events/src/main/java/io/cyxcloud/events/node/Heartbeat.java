@@ -16,7 +16,8 @@ import io.cyxcloud.events.value.NodeLocation;
  *     without reads
  * @param writeP99Us 99th percentile durable write latency since the last heartbeat, in
  *     microseconds; 0 without writes
- * @param scrubPermille progress of the current scrub pass, 0 to 1,000, or {@link #SUSPECT}
+ * @param scrubPermille progress of the current scrub pass, 0 to 1,000, {@link #SUSPECT} or {@link
+ *     #UNCHECKED}
  * @param corruptCount corrupt shards that scrubbing has found since the node started
  * @param liveBytes the part of {@code usedBytes} that belongs to undeleted shards
  * @param gatewayReadCount gateway reads served since the last heartbeat
@@ -50,6 +51,9 @@ public record Heartbeat(
         long availableBytes) {
     /** The scrub progress of a node that is checking all shards after a sign of damage. */
     public static final int SUSPECT = -1;
+
+    /** The scrub progress of a node that has yet to look for shards lost before its start. */
+    public static final int UNCHECKED = -2;
 
     /** Creates a heartbeat for a node with no deleted shards and no gateway reads. */
     public Heartbeat(

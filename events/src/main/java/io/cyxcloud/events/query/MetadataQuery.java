@@ -7,6 +7,7 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
@@ -425,8 +426,10 @@ public sealed interface MetadataQuery {
     /**
      * Requests the partition's chunk counts by health. Not linearizable: the response includes its
      * age.
+     *
+     * @param nodes the nodes with their locations; if empty, those of the previous request apply
      */
-    record FindChunkCounts(int partition) implements MetadataQuery {
+    record FindChunkCounts(int partition, List<NodeInfo> nodes) implements MetadataQuery {
         @Override
         public MetadataTable table() {
             return MetadataTable.CHUNKS;

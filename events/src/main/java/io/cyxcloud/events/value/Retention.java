@@ -15,8 +15,7 @@ public record Retention(
         LockMode mode, long untilMs, EventHold eventHold, @Nullable RetentionPeriod holdDuration) {
     public Retention {
         if ((eventHold == EventHold.ON) != (holdDuration != null)) {
-            throw new IllegalArgumentException(
-                    "event hold " + eventHold + " with duration " + holdDuration);
+            throw new IllegalArgumentException("an event hold is on exactly if it has a duration");
         }
     }
 

@@ -194,7 +194,7 @@ public final class CyxCloud {
      * Builds a command line with only the requested subcommand, if it is known. Scanning the
      * annotations of all commands takes longer than most commands run.
      */
-    static CommandLine commandLineFor(String... arguments) {
+    public static CommandLine commandLineFor(String... arguments) {
         if (HELP_OPTIONS.containsAll(List.of(arguments))) {
             return commandLine(COMMANDS.stream().map(CyxCloud::summary).toList());
         }

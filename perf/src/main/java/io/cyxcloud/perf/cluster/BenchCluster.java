@@ -1,16 +1,15 @@
 package io.cyxcloud.perf.cluster;
 
 import io.cyxcloud.cli.CyxCloud;
-import io.cyxcloud.cli.dev.DevCluster;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
+import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.perf.s3.StoredObjects;
@@ -18,79 +17,110 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.machine.run.LocalServer;
 import io.cyxcloud.server.status.ClusterStatusReader;
 import io.cyxcloud.server.status.core.RedundancySummary;
 import io.cyxcloud.server.wiring.PlacedChunkDirectory;
 import io.cyxcloud.shardstore.client.ShardClient;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
-/**
- * A complete cluster for benchmarks, with every role except the broker in this process. Not
- * thread-safe.
- */
+/** A cluster of {@link BenchServer}s, and an operator's clients of it. Not thread-safe. */
 public final class BenchCluster implements AutoCloseable {
-    private static final String ORIGIN = "bench";
-    private static final String REPAIR = "repair";
+    /** For benchmarks that count chunks and shards, to which the log's backup would add. */
+    public static final String NO_BACKUP = "log.checkpoints=false";
+
     private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    private final DevCluster cluster;
+    private final Path directory;
+    private final List<String> options;
+    private final List<BenchServer> servers = new CopyOnWriteArrayList<>();
+    private final Thread killer = new Thread(this::kill, "kill-servers");
+    private final LocalServer local;
     private final CyxConfig config;
     private final ProcessContext context;
     private final ClusterStatusReader statusReader;
 
-    private BenchCluster(DevCluster cluster) throws InterruptedException {
-        this.cluster = cluster;
-        this.config = cluster.configuration(REPAIR).load();
-        this.context = ProcessContext.connect(cluster.operatorConfig().load(), true, _ -> {});
-        this.statusReader =
-                new ClusterStatusReader(
-                        cluster.operatorConfig().load(), context.kafka(), COUNT_TIMEOUT, List::of);
-    }
-
-    /** Starts the cluster in an empty directory and returns once it accepts writes. */
-    public static BenchCluster start(
-            Path directory, Map<String, String> settings, Consumer<String> report)
-            throws Exception {
-        ConfigLoader loader = new ConfigLoader();
-        loader.set("dev.dataDir", directory.toString(), ORIGIN).set("dev.console", "false", ORIGIN);
-        for (String port :
-                List.of(
-                        "broker.port",
-                        "broker.controllerPort",
-                        "placement.port",
-                        "gateway.port",
-                        "dev.nodePort")) {
-            loader.set(port, "0", ORIGIN);
-        }
-        loader.set("log.checkpoints", "false", ORIGIN); // The benchmarks count chunks and shards.
-        settings.forEach((key, value) -> loader.set(key, value, ORIGIN));
-        DevCluster cluster = DevCluster.prepare(loader, report);
+    /**
+     * Starts the first server in a directory, and returns once it accepts writes.
+     *
+     * @param settings the differences from the defaults, each as {@code KEY=VALUE}
+     */
+    public BenchCluster(Path directory, int diskCount, String... settings)
+            throws IOException, InterruptedException {
+        this.directory = directory;
+        this.options = Stream.of(settings).map(setting -> "--set=" + setting).toList();
+        Runtime.getRuntime().addShutdownHook(killer);
         try {
-            cluster.start();
-            return new BenchCluster(cluster);
-        } catch (Exception e) {
-            cluster.close();
+            servers.add(start(directory, diskCount));
+            local =
+                    LocalServer.ofDisk(System.getenv(), BenchServer.disk(directory, 1))
+                            .orElseThrow();
+            config = configOf(PeerRole.OPERATOR);
+            context = ProcessContext.connect(config, true, _ -> {});
+            statusReader =
+                    new ClusterStatusReader(config, context.kafka(), COUNT_TIMEOUT, List::of);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            kill();
             throw e;
         }
     }
 
-    public DevCluster roles() {
-        return cluster;
+    /** Adds a server in a new datacenter, and returns once it is ready. */
+    public void join(String datacenter, int diskCount) throws IOException, InterruptedException {
+        Path token = directory.resolve(datacenter + ".token").toAbsolutePath();
+        run("join-token", "--to=" + token);
+        servers.add(
+                start(
+                        directory.resolve(datacenter),
+                        diskCount,
+                        "--join=@" + token,
+                        "--set=node.datacenter=" + datacenter));
+    }
+
+    /** Returns the servers' processes, in the order in which they joined. */
+    public List<ServerProcess> processes() {
+        return servers.stream().map(BenchServer::process).toList();
+    }
+
+    /** Stops the first server if it runs, and starts it again. Its S3 port changes. */
+    public void restart(int diskCount) throws IOException, InterruptedException {
+        processes().getFirst().stop();
+        servers.set(0, start(directory, diskCount));
+    }
+
+    private BenchServer start(Path parent, int diskCount, String... more)
+            throws IOException, InterruptedException {
+        List<String> all = Stream.concat(options.stream(), Stream.of(more)).toList();
+        return BenchServer.start("the server", BenchServer.HOME, parent, diskCount, all);
+    }
+
+    private CyxConfig configOf(PeerRole role) {
+        ConfigLoader loader = new ConfigLoader();
+        local.configure(loader, role);
+        return loader.load();
+    }
+
+    /** Returns the node on a disk of the first server. */
+    public static NodeId node(int disk) {
+        return new NodeId("m1-d" + disk);
+    }
+
+    public EventLog log() {
+        return context.foregroundLog();
     }
 
     public KafkaAccess kafka() {
@@ -107,16 +137,13 @@ public final class BenchCluster implements AutoCloseable {
 
     /** Creates a shard client, which the caller must close. */
     public ShardClient shardClient() throws IOException {
-        return context.shardClient(config);
+        return context.shardClient(configOf(PeerRole.REPAIR));
     }
 
     /** Creates a client of the cluster's gateway. */
     public StoredObjects objects(int sizeBytes) {
-        return new StoredObjects(
-                URI.create("http://127.0.0.1:" + cluster.ports().gateway()),
-                AwsBasicCredentials.create(
-                        cluster.credentials().accessKey(), cluster.credentials().secret()),
-                sizeBytes);
+        BenchServer first = servers.getFirst();
+        return new StoredObjects(first.endpoint(), first.credentials(), sizeBytes);
     }
 
     /** Returns the locations of all chunks ever placed. */
@@ -132,19 +159,20 @@ public final class BenchCluster implements AutoCloseable {
         } finally {
             tail.closeIdle();
         }
-        ChunkDirectory directory = directory();
+        ChunkDirectory locations = directory();
         List<ChunkLocation> found = new ArrayList<>();
-        placed.forEach(chunk -> found.addAll(directory.locate(chunk.stream(), chunk.index(), 1)));
+        placed.forEach(chunk -> found.addAll(locations.locate(chunk.stream(), chunk.index(), 1)));
         return found;
     }
 
-    /** Waits until the cluster has marked the node as failed. */
-    public void awaitFailed(String node) throws InterruptedException {
-        await(() -> hasFailed(new NodeId(node)));
+    /** Pulls a disk of the first server, and waits until its node is marked as failed. */
+    public void pullDisk(int disk) throws IOException, InterruptedException {
+        BenchServer.pullDisk(directory, disk);
+        await(() -> hasFailed(node(disk)));
     }
 
     public boolean hasFailed(NodeId node) {
-        return map().node(node).filter(n -> n.health() != NodeHealth.FAILED).isEmpty();
+        return map().node(node).filter(n -> n.health().shardsAvailable()).isEmpty();
     }
 
     public void awaitHealthy(int count) throws InterruptedException {
@@ -170,7 +198,7 @@ public final class BenchCluster implements AutoCloseable {
 
     /** Returns the operator's metadata client, which this cluster owns. */
     public Metadata metadata() {
-        return context.metadata(cluster.operatorConfig().load());
+        return context.metadata(config);
     }
 
     /** Waits until no object that was written before a time, in Unix ms, is stored inline. */
@@ -188,7 +216,7 @@ public final class BenchCluster implements AutoCloseable {
     /** Runs a {@code cyxcloud} command on this cluster. */
     public void run(String... command) {
         List<String> arguments = new ArrayList<>(List.of(command));
-        Collections.addAll(arguments, "--data", config.dev().dataDir().toString());
+        Collections.addAll(arguments, "--data", BenchServer.disk(directory, 1).toString());
         int exit = CyxCloud.commandLine().execute(arguments.toArray(String[]::new));
         if (exit != 0) {
             throw new IllegalStateException(
@@ -212,10 +240,22 @@ public final class BenchCluster implements AutoCloseable {
         }
     }
 
+    private void kill() {
+        processes().forEach(ServerProcess::close);
+    }
+
+    /** Stops the first server cleanly, so that it can be used again, and kills the others. */
     @Override
     public void close() throws IOException {
-        statusReader.close();
-        context.close();
-        cluster.close();
+        try {
+            statusReader.close();
+            context.close();
+            processes().getFirst().terminate();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            kill();
+            Runtime.getRuntime().removeShutdownHook(killer);
+        }
     }
 }

@@ -1,4 +1,4 @@
-/** The development cluster that benchmarks start and inspect. */
+/** The servers that benchmarks start and inspect. */
 @NullMarked
 package io.cyxcloud.perf.cluster;
 

@@ -46,7 +46,7 @@ public final class BenchCompareCommand implements Callable<Integer> {
             paramLabel = "DIR",
             description =
                     "Compare with this CyxCloud checkout instead of MinIO: cold start, 1 GiB"
-                            + " streams, ranges, 256 requests in flight, TCP and failed nodes.")
+                            + " streams, ranges, 256 requests in flight, TCP and failed disks.")
     @Nullable Path baseline;
 
     @Option(
@@ -215,8 +215,7 @@ public final class BenchCompareCommand implements Callable<Integer> {
         }
         List<Workload> available =
                 Stream.concat(Workload.AGAINST_BASELINE.stream(), Workload.AGAINST_MINIO.stream())
-                        .filter(workload ->
-                                baseline != null || workload.layout() == Layout.ONE_PROCESS)
+                        .filter(workload -> baseline != null || workload.layout() == Layout.DIRECT)
                         .map(workload ->
                                 targeted.contains(workload) ? workload : workload.withoutTarget())
                         .toList();

@@ -54,10 +54,7 @@ public final class BenchCopyCommand implements Callable<Integer> {
         require(rounds >= 1 && rounds <= 100, "--rounds " + rounds + ": expected 1 to 100");
         require(Files.isDirectory(directory), "--directory: " + directory + " is not a directory");
         Minio peer = Minio.ofOption(spec, minio);
-        Checkout subject =
-                new Checkout(
-                        "CyxCloud",
-                        Path.of(System.getProperty("cyxcloud.home", ".")).toAbsolutePath());
+        Checkout subject = Checkout.OWN;
         try (var _ = new StopSignal()) {
             CopyTimes own = measure(subject);
             PrintWriter out = spec.commandLine().getOut();
@@ -76,7 +73,7 @@ public final class BenchCopyCommand implements Callable<Integer> {
     private CopyTimes measure(Product product) throws IOException, InterruptedException {
         progress(product.name() + ": " + product.description());
         try (Contender server =
-                Contender.start(product, Layout.ONE_PROCESS, directory.toAbsolutePath())) {
+                Contender.start(product, Layout.DIRECT, directory.toAbsolutePath())) {
             Payload small = new Payload(1 << 20, 1);
             var _ = server.copyMs(small, WARM_UP_COPIES);
             var _ = server.copyMs(new Payload(2 << 20, 1), WARM_UP_COPIES);

@@ -32,8 +32,7 @@ public final class BenchFootprintCommand implements Callable<Integer> {
             names = "--baseline",
             required = true,
             paramLabel = "DIR",
-            description =
-                    "CyxCloud checkout to compare with. The targets refer to commit a6af9d04.")
+            description = "Checkout of commit a6af9d04, to which the targets refer.")
     Path baseline;
 
     @Option(

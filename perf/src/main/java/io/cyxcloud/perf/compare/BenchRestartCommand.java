@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
         description =
                 "Measure the time from kill -9 to the first GET, with and without local state.",
         footer = {
-            "Starts a development cluster in a temporary directory and appends commits to its log."
+            "Starts a server on four temporary directories and appends commits to its log."
                     + " The default run takes about 30 minutes and 20 GB of disk space.",
             "Exit code: 0 on success, even if a target is missed; 1 if a server failed; 2 for"
                     + " invalid options."
@@ -66,10 +66,7 @@ public final class BenchRestartCommand implements Callable<Integer> {
         require(objectCount >= 10_000, "--objects " + objectCount + ": expected 10000 or more");
         require(rounds >= 1 && rounds <= 100, "--rounds " + rounds + ": expected 1 to 100");
         require(Files.isDirectory(directory), "--directory: " + directory + " is not a directory");
-        Checkout subject =
-                new Checkout(
-                        "CyxCloud",
-                        Path.of(System.getProperty("cyxcloud.home", ".")).toAbsolutePath());
+        Checkout subject = Checkout.OWN;
         Checkout peer =
                 baseline == null
                         ? null

@@ -146,8 +146,7 @@ record CompareReport(List<String> conditions, List<Comparison> comparisons) {
         for (Comparison comparison : comparisons) {
             Workload workload = comparison.workload();
             for (Series series : comparison.both()) {
-                String layout =
-                        workload.layout() == Layout.PROCESSES ? " in separate processes" : "";
+                String layout = workload.layout() == Layout.TCP ? " over TCP" : "";
                 if (series.idleCores() > 0) {
                     notes.add(
                             "Idle, %s%s uses %s of a core."

@@ -1,13 +1,12 @@
 package io.cyxcloud.perf.compare;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.cyxcloud.perf.compare.Series.Turn;
 import io.cyxcloud.perf.compare.Workload.Metric;
 import io.cyxcloud.perf.compare.Workload.Verb;
+import io.cyxcloud.perf.measure.ProcessTable;
 import io.cyxcloud.perf.s3.Payload;
 import io.cyxcloud.perf.s3.S3Load.Burst;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,10 +104,7 @@ final class ComparisonRun {
 
     private Contender start(Product product, Layout layout)
             throws IOException, InterruptedException {
-        progress.accept(
-                "starting "
-                        + product.name()
-                        + (layout == Layout.PROCESSES ? " in separate processes" : ""));
+        progress.accept("starting " + product.name() + (layout == Layout.TCP ? " over TCP" : ""));
         return Contender.start(product, layout, directory);
     }
 
@@ -164,9 +160,9 @@ final class ComparisonRun {
             throws IOException, InterruptedException {
         for (Contender server : servers) {
             store(server, workload);
-            if (workload.nodesDown() > 0) {
-                report("killing %d nodes of %s", workload.nodesDown(), server.name());
-                server.killNodes(workload.nodesDown());
+            if (workload.disksDown() > 0) {
+                report("pulling %d disks of %s", workload.disksDown(), server.name());
+                server.pullDisks(workload.disksDown());
                 Duration detection = shorter(DETECTION_TIME_MAX, plan.warmup());
                 Burst burst = server.run(workload, payload(workload), detection);
                 if (!burst.errors().isEmpty()) {
@@ -194,9 +190,9 @@ final class ComparisonRun {
                 Contender server = servers.get(i);
                 Tally tally = tallies.get(i);
                 Usage before = server.usage();
-                double clientBefore = clientCpuSeconds();
+                double clientBefore = ProcessTable.ownCpuSeconds();
                 Burst burst = server.run(workload, payload, plan.turn());
-                double clientSeconds = clientCpuSeconds() - clientBefore;
+                double clientSeconds = ProcessTable.ownCpuSeconds() - clientBefore;
                 Usage after = server.usage();
                 Turn turn = new Turn(burst, after.minus(before).cpuSeconds(), clientSeconds);
                 tally.turns.add(turn);
@@ -249,10 +245,5 @@ final class ComparisonRun {
 
     private static Duration shorter(Duration left, Duration right) {
         return left.compareTo(right) < 0 ? left : right;
-    }
-
-    private static double clientCpuSeconds() {
-        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime()
-                / 1e9;
     }
 }

@@ -1,5 +1,7 @@
 package io.cyxcloud.perf.compare;
 
+import io.cyxcloud.perf.cluster.BenchServer;
+import io.cyxcloud.perf.cluster.ServerProcess;
 import io.cyxcloud.perf.measure.Median;
 import io.cyxcloud.perf.s3.Payload;
 import io.cyxcloud.perf.s3.S3Load;
@@ -41,7 +43,7 @@ final class Contender implements AutoCloseable {
             throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory(parent, "cyxcloud-compare");
         try {
-            Product.Server server = product.start(layout, directory);
+            BenchServer server = product.start(layout, directory);
             try {
                 S3Load load = S3Load.open(server.endpoint(), server.credentials());
                 return new Contender(product, directory, server.process(), load);
@@ -95,8 +97,8 @@ final class Contender implements AutoCloseable {
         return Median.of(load.copy(payload, count));
     }
 
-    void killNodes(int count) throws IOException {
-        product.killNodes(directory, count);
+    void pullDisks(int count) throws IOException {
+        product.pullDisks(directory, count);
     }
 
     /** Fails before the disk fills up. */

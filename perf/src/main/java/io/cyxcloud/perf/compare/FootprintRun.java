@@ -1,5 +1,7 @@
 package io.cyxcloud.perf.compare;
 
+import io.cyxcloud.perf.cluster.BenchServer;
+import io.cyxcloud.perf.cluster.ServerProcess;
 import io.cyxcloud.perf.measure.Median;
 import io.cyxcloud.perf.s3.Payload;
 import io.cyxcloud.perf.s3.S3Load;
@@ -28,7 +30,7 @@ final class FootprintRun implements AutoCloseable {
     private static final Duration ARCHIVE_POLL = Duration.ofMillis(500);
     private static final Pattern CPU_TIMES = Pattern.compile("(?m)^cpu ([\\d.]+) ([\\d.]+)$");
 
-    /** The subcommand that runs the cluster. */
+    /** The subcommand that runs the cluster. The baseline has no {@code server} yet. */
     enum Mode {
         DEV,
         SERVER
@@ -38,7 +40,7 @@ final class FootprintRun implements AutoCloseable {
     private final Mode mode;
     private final Path directory;
     private final Consumer<String> progress;
-    private Product.Server server;
+    private BenchServer server;
 
     private FootprintRun(Checkout checkout, Mode mode, Path directory, Consumer<String> progress)
             throws IOException, InterruptedException {
@@ -73,7 +75,7 @@ final class FootprintRun implements AutoCloseable {
     private Footprint measure(int rounds, Duration idle) throws IOException, InterruptedException {
         S3Load load = S3Load.open(server.endpoint(), server.credentials());
         load.store(PAYLOAD, 1);
-        String data = Checkout.data(directory).toString();
+        String data = BenchServer.disk(directory, 1).toString();
         List<List<String>> commands =
                 List.of(
                         List.of("--help"),
@@ -113,10 +115,16 @@ final class FootprintRun implements AutoCloseable {
                 medianCpuSeconds(commands.get(2), rounds));
     }
 
-    private Product.Server start() throws IOException, InterruptedException {
+    private BenchServer start() throws IOException, InterruptedException {
+        Path data = BenchServer.disk(directory, 1);
         return switch (mode) {
-            case DEV -> checkout.start(Layout.ONE_PROCESS, directory);
-            case SERVER -> checkout.startServer(directory);
+            case DEV ->
+                    BenchServer.launch(
+                            checkout.name(),
+                            List.of(checkout.launcher(), "dev", "--data=" + data),
+                            directory,
+                            data.resolve("credentials"));
+            case SERVER -> checkout.start(4, directory);
         };
     }
 
@@ -152,7 +160,7 @@ final class FootprintRun implements AutoCloseable {
         String timed = "LC_NUMERIC=C; TIMEFORMAT='cpu %U %S'; time \"$0\" \"$@\"";
         List<String> command = new ArrayList<>(List.of("bash", "-c", timed, checkout.launcher()));
         command.addAll(arguments);
-        ProcessBuilder builder = Checkout.isolated(command, directory);
+        ProcessBuilder builder = BenchServer.isolated(command, directory);
         builder.environment().remove("LC_ALL");
         String name = checkout.name() + " " + arguments.getFirst();
         try (ServerProcess process =
@@ -172,7 +180,7 @@ final class FootprintRun implements AutoCloseable {
 
     /** Waits for the launcher's background processes, which are not all descendants of this one. */
     private void awaitArchives() throws IOException, InterruptedException {
-        String writer = checkout.home().toRealPath().resolve(Checkout.LAUNCHER) + " --archive";
+        String writer = checkout.home().toRealPath().resolve(BenchServer.LAUNCHER) + " --archive";
         long startNs = System.nanoTime();
         while (ProcessHandle.allProcesses()
                 .anyMatch(one -> one.info().commandLine().orElse("").contains(writer))) {

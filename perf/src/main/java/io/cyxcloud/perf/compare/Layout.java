@@ -1,9 +1,9 @@
 package io.cyxcloud.perf.compare;
 
-/** How a CyxCloud cluster is divided into processes. */
+/** How the roles of a CyxCloud server reach its storage nodes. */
 enum Layout {
-    /** The default of {@code cyxcloud dev}: every role except the broker in one process. */
-    ONE_PROCESS,
-    /** One process per role and node, connected by TCP with mutual TLS. */
-    PROCESSES
+    /** By calls within the process, which is the default. */
+    DIRECT,
+    /** Over TCP with mutual TLS, like the nodes of another machine. */
+    TCP
 }

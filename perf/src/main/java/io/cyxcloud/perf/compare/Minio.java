@@ -1,11 +1,12 @@
 package io.cyxcloud.perf.compare;
 
+import io.cyxcloud.perf.cluster.BenchServer;
+import io.cyxcloud.perf.cluster.ServerProcess;
+import io.cyxcloud.server.machine.run.MachineOptions;
 import java.io.File;
 import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.net.InetAddress;
 import java.net.Proxy;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,11 +72,12 @@ record Minio(Path program) implements Product {
     }
 
     @Override
-    public Server start(Layout layout, Path directory) throws IOException, InterruptedException {
-        if (layout != Layout.ONE_PROCESS) {
-            throw new IllegalArgumentException("MinIO runs in one process");
+    public BenchServer start(Layout layout, Path directory)
+            throws IOException, InterruptedException {
+        if (layout != Layout.DIRECT) {
+            throw new IllegalArgumentException("this workload needs --baseline");
         }
-        String address = "127.0.0.1:" + freePort();
+        String address = "127.0.0.1:" + MachineOptions.freePort();
         String secret = randomKey();
         ProcessBuilder builder =
                 new ProcessBuilder(
@@ -101,7 +103,7 @@ record Minio(Path program) implements Product {
         ServerProcess process = new ServerProcess(name(), builder, directory.resolve("output"));
         try {
             process.await(() -> isHealthy(endpoint));
-            return new Server(endpoint, AwsBasicCredentials.create(USER, secret), process);
+            return new BenchServer(endpoint, AwsBasicCredentials.create(USER, secret), process);
         } catch (IOException | InterruptedException | RuntimeException e) {
             process.close();
             throw e;
@@ -109,8 +111,8 @@ record Minio(Path program) implements Product {
     }
 
     @Override
-    public void killNodes(Path directory, int count) {
-        throw new IllegalArgumentException("MinIO runs in one process");
+    public void pullDisks(Path directory, int count) {
+        throw new IllegalArgumentException("this workload needs --baseline");
     }
 
     private static boolean isHealthy(URI endpoint) throws IOException {
@@ -127,12 +129,6 @@ record Minio(Path program) implements Product {
             return false;
         } finally {
             connection.disconnect();
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

@@ -1,9 +1,8 @@
 package io.cyxcloud.perf.compare;
 
+import io.cyxcloud.perf.cluster.BenchServer;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 /** An object store that a comparison can start. */
 interface Product {
@@ -17,15 +16,8 @@ interface Product {
      * Starts a server with its data in an empty directory, and returns once it is ready. A failed
      * start leaves no process behind.
      */
-    Server start(Layout layout, Path directory) throws IOException, InterruptedException;
+    BenchServer start(Layout layout, Path directory) throws IOException, InterruptedException;
 
-    /**
-     * A running server.
-     *
-     * @param process the root of its process tree; closing it kills the server
-     */
-    record Server(URI endpoint, AwsCredentials credentials, ServerProcess process) {}
-
-    /** Kills storage nodes of the server in a directory. They stay down. */
-    void killNodes(Path directory, int count) throws IOException;
+    /** Takes disks from the server in a directory. They stay down. */
+    void pullDisks(Path directory, int count) throws IOException;
 }

@@ -1,5 +1,6 @@
 package io.cyxcloud.perf.compare;
 
+import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.perf.measure.Median;
 import io.cyxcloud.perf.metadata.BulkLoad;
 import io.cyxcloud.perf.s3.Payload;
@@ -11,11 +12,11 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * Measures the restarts of one checkout's development cluster. Each restart follows kill -9 of all
- * its processes, including the broker. Not thread-safe.
+ * Measures the restarts of one checkout's server. Each restart follows kill -9. Not thread-safe.
  */
 final class RestartRun implements AutoCloseable {
     private static final Payload PAYLOAD = new Payload(64, 1);
+    private static final int DISKS = 4;
 
     private static final Duration GET_TIMEOUT = Duration.ofMinutes(30);
     private static final Duration GET_BACKOFF = Duration.ofMillis(20);
@@ -23,7 +24,7 @@ final class RestartRun implements AutoCloseable {
     private final Checkout checkout;
     private final Path directory;
     private final Consumer<String> progress;
-    private Product.Server server;
+    private BenchServer server;
     private S3Load load;
 
     private RestartRun(Checkout checkout, Path directory, Consumer<String> progress)
@@ -31,7 +32,7 @@ final class RestartRun implements AutoCloseable {
         this.checkout = checkout;
         this.directory = directory;
         this.progress = line -> progress.accept(checkout.name() + ": " + line);
-        server = checkout.start(Layout.ONE_PROCESS, directory);
+        server = checkout.start(DISKS, directory);
         try {
             load = S3Load.open(server.endpoint(), server.credentials());
             load.store(PAYLOAD, 1);
@@ -64,7 +65,7 @@ final class RestartRun implements AutoCloseable {
 
     private void fill(long objectCount) throws InterruptedException {
         BulkLoad.run(
-                Checkout.data(directory),
+                BenchServer.disk(directory, 1),
                 S3Load.BUCKET,
                 objectCount,
                 done -> progress.accept(String.format(Locale.ROOT, "%,d objects stored", done)));
@@ -85,10 +86,10 @@ final class RestartRun implements AutoCloseable {
         var _ = load.put(PAYLOAD, 1, Duration.ZERO, 1);
         server.process().close();
         if (deletesState) {
-            checkout.deleteState(directory);
+            BenchServer.deleteState(directory, DISKS);
         }
         long startNs = System.nanoTime();
-        server = checkout.start(Layout.ONE_PROCESS, directory);
+        server = checkout.start(DISKS, directory);
         load = load.movedTo(server.endpoint());
         while (true) {
             S3Load.Burst get = load.get(PAYLOAD, PAYLOAD.sizeBytes(), 1, Duration.ZERO);

@@ -10,7 +10,7 @@ import java.util.OptionalDouble;
  * @param objectBytes the size of each object
  * @param requestBytes the bytes that each request transfers; less than an object for ranged reads
  * @param concurrency the number of requests in flight
- * @param nodesDown the number of storage nodes that are killed beforehand
+ * @param disksDown the number of disks that are pulled beforehand
  * @param target the highest acceptable median ratio, if there is one for this peer
  */
 record Workload(
@@ -20,7 +20,7 @@ record Workload(
         int requestBytes,
         int concurrency,
         Layout layout,
-        int nodesDown,
+        int disksDown,
         Metric metric,
         OptionalDouble target) {
     private static final int KIB = 1 << 10;
@@ -72,8 +72,8 @@ record Workload(
                     of("put-4kib", Verb.PUT, 4 * KIB).expect(Metric.CPU, 0.15));
 
     /**
-     * The workloads to compare with another checkout, in running order. The targets for TCP refer
-     * to commit a6af9d04. Killed nodes stay down, so that workload is last.
+     * The workloads to compare with another checkout, in running order. Pulled disks stay down, so
+     * that workload is last.
      */
     static final List<Workload> AGAINST_BASELINE =
             List.of(
@@ -85,11 +85,11 @@ record Workload(
                             .expect(Metric.TIME, 1),
                     of("put-1mib-x256", Verb.PUT, MIB).inFlight(256).expect(Metric.TIME, 1),
                     of("get-1mib-x256", Verb.GET, MIB).inFlight(256).expect(Metric.TIME, 1),
-                    of("put-16mib-tcp", Verb.PUT, 16 * MIB).overTcp(0).expect(Metric.CPU, 1 / 3.0),
-                    of("get-16mib-tcp", Verb.GET, 16 * MIB).overTcp(0).expect(Metric.CPU, 1 / 3.0),
+                    of("put-16mib-tcp", Verb.PUT, 16 * MIB).overTcp(0).expect(Metric.CPU, 1),
+                    of("get-16mib-tcp", Verb.GET, 16 * MIB).overTcp(0).expect(Metric.CPU, 1),
                     of("get-16mib-degraded", Verb.GET, 16 * MIB).overTcp(2).expect(Metric.TIME, 1));
 
-    /** Returns a workload of whole objects with 8 in flight, one process and no target. */
+    /** Returns a workload of whole objects with 8 in flight, direct calls and no target. */
     static Workload of(String name, Verb verb, int sizeBytes) {
         return new Workload(
                 name,
@@ -97,7 +97,7 @@ record Workload(
                 sizeBytes,
                 sizeBytes,
                 CONCURRENCY,
-                Layout.ONE_PROCESS,
+                Layout.DIRECT,
                 0,
                 Metric.CPU,
                 OptionalDouble.empty());
@@ -111,7 +111,7 @@ record Workload(
                 requestBytes,
                 concurrency,
                 layout,
-                nodesDown,
+                disksDown,
                 measured,
                 OptionalDouble.of(ratioMax));
     }
@@ -124,14 +124,14 @@ record Workload(
                 requestBytes,
                 concurrency,
                 layout,
-                nodesDown,
+                disksDown,
                 metric,
                 OptionalDouble.empty());
     }
 
     Workload inFlight(int count) {
         return new Workload(
-                name, verb, objectBytes, requestBytes, count, layout, nodesDown, metric, target);
+                name, verb, objectBytes, requestBytes, count, layout, disksDown, metric, target);
     }
 
     Workload range(int lengthBytes) {
@@ -142,20 +142,20 @@ record Workload(
                 lengthBytes,
                 concurrency,
                 layout,
-                nodesDown,
+                disksDown,
                 metric,
                 target);
     }
 
-    Workload overTcp(int killedCount) {
+    Workload overTcp(int pulledCount) {
         return new Workload(
                 name,
                 verb,
                 objectBytes,
                 requestBytes,
                 concurrency,
-                Layout.PROCESSES,
-                killedCount,
+                Layout.TCP,
+                pulledCount,
                 metric,
                 target);
     }

@@ -3,6 +3,7 @@ package io.cyxcloud.perf.disk;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.server.machine.run.MachineOptions;
 import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.ShardClientConfig;
@@ -15,8 +16,6 @@ import io.cyxcloud.shardstore.server.ServerLimits;
 import io.cyxcloud.shardstore.server.ShardServer;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -42,9 +41,7 @@ final class NodeTarget implements StoreTarget {
                 CertificateAuthority.create(directory.resolve("pki"), Clock.systemUTC());
         TlsFiles node = authority.issue(new PeerIdentity(PeerRole.NODE, "bench"), List.of());
         TlsFiles gateway = authority.issue(new PeerIdentity(PeerRole.GATEWAY, "g"), List.of());
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            this.at = new NodeEndpoint("127.0.0.1", socket.getLocalPort());
-        }
+        this.at = new NodeEndpoint("127.0.0.1", MachineOptions.freePort());
         this.server =
                 new ShardServer(NODE, at, shards, ServerLimits.standard(), node, serverThreads);
         server.start();

@@ -1,6 +1,8 @@
 package io.cyxcloud.perf.measure;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -107,5 +109,11 @@ public final class ProcessTable {
 
     private static List<Long> concatenated(List<Long> left, List<Long> right) {
         return java.util.stream.Stream.concat(left.stream(), right.stream()).toList();
+    }
+
+    /** Returns the CPU time of this process, without its children. */
+    public static double ownCpuSeconds() {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime()
+                / 1e9;
     }
 }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         name = "fill",
         mixinStandardHelpOptions = true,
         description = {
-            "Fill a bucket of a running development cluster with copies of a small object.",
+            "Fill a bucket of a running server with copies of a small object.",
             "The commits are appended directly to the log, so quotas and policies do not apply."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -36,7 +36,8 @@ public final class BenchFillCommand implements Callable<Integer> {
             names = "--data",
             defaultValue = "data",
             paramLabel = "DIR",
-            description = "Data directory of the development cluster. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "A disk of the server, or the parent of its disks. Default: ${DEFAULT-VALUE}.")
     Path data;
 
     @Option(

@@ -7,12 +7,15 @@ import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.perf.cluster.BenchCluster;
+import io.cyxcloud.perf.cluster.BenchServer;
+import io.cyxcloud.perf.cluster.ServerProcess;
 import io.cyxcloud.perf.measure.Latencies;
 import io.cyxcloud.perf.measure.OpenLoopLoad;
+import io.cyxcloud.perf.measure.ProcessTable;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,17 +42,14 @@ import picocli.CommandLine.Spec;
         name = "metadata",
         mixinStandardHelpOptions = true,
         description = {
-            "Measure lookups, commits and listings on one metadata instance and one broker, each"
-                    + " in",
-            "its own process, over HTTP/2 with mutual TLS. Latency counts from a request's"
-                    + " scheduled",
-            "start. Each round prints a line with the CPU time per operation in the instance and"
-                    + " in",
-            "the other two processes. The medians are compared with the performance targets."
+            "Measure lookups, commits and listings on a server with four disks, over HTTP/2 with",
+            "mutual TLS. Latency counts from a request's scheduled start. Each round prints the",
+            "CPU time per operation. The medians are compared with the performance targets."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchMetadataCommand implements Callable<Integer> {
     private static final String BUCKET = "bench";
+    private static final int DISKS = 4;
     private static final int WARMUP_KEYS = 10_000;
     private static final int WARMUP_STEPS = 3;
 
@@ -117,7 +117,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
     @Option(
             names = "--restore",
             description =
-                    "At the end, delete the instance's state and measure how long it takes to"
+                    "At the end, delete the server's state and measure how long it takes to"
                             + " restore.")
     boolean restore;
 
@@ -128,9 +128,8 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         checkOptions();
 
         Path directory = Files.createTempDirectory("cyxcloud-bench");
-        PrintWriter err = spec.commandLine().getErr();
-        try (MetadataCluster cluster = MetadataCluster.start(directory, err::println)) {
-            List<TargetCheck> verdicts = measure(cluster);
+        try (BenchCluster cluster = new BenchCluster(directory, DISKS)) {
+            List<TargetCheck> verdicts = measure(cluster, directory);
             verdicts.forEach(verdict -> print(verdict.line()));
             return !check || verdicts.stream().allMatch(TargetCheck::met) ? 0 : 1;
         } finally {
@@ -154,7 +153,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         }
     }
 
-    private List<TargetCheck> measure(MetadataCluster cluster) throws Exception {
+    private List<TargetCheck> measure(BenchCluster cluster, Path directory) throws Exception {
         BenchObjects objects = new BenchObjects(createBucket(cluster.metadata()));
         fill(cluster, objects, WARMUP_KEYS);
         warmUp(cluster.metadata(), objects);
@@ -173,19 +172,26 @@ public final class BenchMetadataCommand implements Callable<Integer> {
             }
         }
         if (restore) { // Run this last, because the restarted instance is no longer warm.
-            restore(cluster, objects.bucket());
+            restore(cluster, directory, objects.bucket());
         }
         return verdicts;
     }
 
     private List<MetadataRound> measure(
-            MetadataCluster cluster, BenchObjects objects, MetadataLoad load) throws Exception {
+            BenchCluster cluster, BenchObjects objects, MetadataLoad load) throws Exception {
         var _ = run(cluster.metadata(), objects, load, seconds * load.settlingRounds());
         List<MetadataRound> measured = new ArrayList<>();
+        ServerProcess server = cluster.processes().getFirst();
         for (int i = 0; i < rounds; i++) {
-            measured.add(
-                    cluster.measure(
-                            written.get(), () -> run(cluster.metadata(), objects, load, seconds)));
+            long keyCount = written.get();
+            double serverBefore = server.cpuSeconds();
+            double clientBefore = ProcessTable.ownCpuSeconds();
+            long startNs = System.nanoTime();
+            OpenLoopLoad.Result result = run(cluster.metadata(), objects, load, seconds);
+            double took = (System.nanoTime() - startNs) / 1e9;
+            double clientCores = (ProcessTable.ownCpuSeconds() - clientBefore) / took;
+            double serverCores = (server.cpuSeconds() - serverBefore) / took;
+            measured.add(new MetadataRound(keyCount, result, serverCores, clientCores));
             print(measured.getLast().line(load));
         }
         return measured;
@@ -217,11 +223,15 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         };
     }
 
-    /** Measures a restore from the changelogs, including process startup. */
-    private void restore(MetadataCluster cluster, BucketId bucket) throws Exception {
+    /** Measures a restore of the state stores, including process startup. */
+    private void restore(BenchCluster cluster, Path directory, BucketId bucket) throws Exception {
         long rows = written.get();
-        ListQuery everywhere = new ListQuery(bucket, "", "", "", 1);
-        double took = cluster.restore(() -> cluster.metadata().list(everywhere));
+        cluster.processes().getFirst().close();
+        BenchServer.deleteState(directory, DISKS);
+        long startNs = System.nanoTime();
+        cluster.restart(DISKS);
+        BulkLoad.awaitFolded(cluster.metadata(), bucket);
+        double took = (System.nanoTime() - startNs) / 1e9;
         print("%-10d %-9s %8.0f  rows, %.1f s".formatted(rows, "restore", rows / took, took));
     }
 
@@ -242,7 +252,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         return bucket;
     }
 
-    private void fill(MetadataCluster cluster, BenchObjects objects, long count)
+    private void fill(BenchCluster cluster, BenchObjects objects, long count)
             throws InterruptedException {
         long from = written.get();
         if (from >= count) {
@@ -252,9 +262,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         long startNs = System.nanoTime();
         objects.append(cluster.log(), from, count);
         written.set(count);
-        // A listing waits until every partition has folded all earlier commands.
-        ListQuery everywhere = new ListQuery(objects.bucket(), "", "", "", 1);
-        MetadataCluster.awaitResponse(() -> cluster.metadata().list(everywhere));
+        BulkLoad.awaitFolded(cluster.metadata(), objects.bucket());
         progress(
                 "%d commits folded, %.0f/s"
                         .formatted(

@@ -5,6 +5,7 @@ import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
 import java.nio.file.Path;
@@ -20,13 +21,16 @@ import picocli.CommandLine;
 public final class BulkLoad {
     private static final long BATCH_COUNT = 100_000;
 
+    /** Ten minutes in total. A slow machine needs five to fold a million commits. */
+    private static final int CALLS_MAX = 60;
+
     private BulkLoad() {}
 
     /**
      * Adds objects to a bucket, and returns once they are all listed. The objects have rows in the
      * object and chunk stores, but no shards.
      *
-     * @param data the cluster's data directory
+     * @param data a disk of the server
      * @param progress receives the number of objects added so far
      */
     public static void run(Path data, String bucketName, long count, LongConsumer progress)
@@ -54,13 +58,25 @@ public final class BulkLoad {
                                             "bucket " + bucketName + " does not exist"))
                             .bucket();
             LongFunction<CommitObject> commits = generator.apply(metadata, bucket);
-            ListQuery everywhere = new ListQuery(bucket, "", "", "", 1);
             for (long from = 0; from < count; from += BATCH_COUNT) {
                 long end = Math.min(count, from + BATCH_COUNT);
                 BenchObjects.append(context.backgroundLog(), from, end, commits);
-                // A listing waits until every partition has folded all earlier commands.
-                MetadataCluster.awaitResponse(() -> metadata.list(everywhere));
+                awaitFolded(metadata, bucket);
                 progress.accept(end);
+            }
+        }
+    }
+
+    /** Repeats a listing, which waits until every partition has folded all earlier commands. */
+    static void awaitFolded(Metadata metadata, BucketId bucket) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                var _ = metadata.list(new ListQuery(bucket, "", "", "", 1));
+                return;
+            } catch (MetadataUnavailableException e) {
+                if (attempt == CALLS_MAX) {
+                    throw e;
+                }
             }
         }
     }

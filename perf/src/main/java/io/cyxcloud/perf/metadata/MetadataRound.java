@@ -7,11 +7,11 @@ import io.cyxcloud.perf.measure.OpenLoopLoad;
  *
  * @param keys the number of keys at the start
  * @param result the rate and latencies; for listings, entries per second and latency per page
- * @param instanceCores the metadata instance's CPU time divided by the elapsed time
- * @param otherCores the same for the broker and the client together
+ * @param serverCores the server's CPU time divided by the elapsed time
+ * @param clientCores the same for the client
  */
 record MetadataRound(
-        long keys, OpenLoopLoad.Result result, double instanceCores, double otherCores) {
+        long keys, OpenLoopLoad.Result result, double serverCores, double clientCores) {
     static final String HEADING =
             "%-10s %-9s %8s %8s %8s %8s %7s %12s %10s"
                     .formatted(
@@ -22,20 +22,19 @@ record MetadataRound(
                             "p99 ms",
                             "max",
                             "failed",
-                            "instance us",
-                            "others us");
+                            "server us",
+                            "client us");
 
     double p99Ms() {
         return result.p99Ns() / 1e6;
     }
 
     /**
-     * Returns the CPU time of all three processes relative to that of the broker and client. Their
-     * work does not depend on the key count, so the ratio is unaffected by drift in the machine's
-     * speed.
+     * Returns the CPU time of both processes relative to that of the client. Its work does not
+     * depend on the key count, so the ratio is unaffected by drift in the machine's speed.
      */
     double cost() {
-        return (instanceCores + otherCores) / otherCores;
+        return (serverCores + clientCores) / clientCores;
     }
 
     String line(MetadataLoad load) {
@@ -48,7 +47,7 @@ record MetadataRound(
                         p99Ms(),
                         result.maxNs() / 1e6,
                         result.failed(),
-                        instanceCores * 1e6 / result.perSecond(),
-                        otherCores * 1e6 / result.perSecond());
+                        serverCores * 1e6 / result.perSecond(),
+                        clientCores * 1e6 / result.perSecond());
     }
 }

@@ -18,12 +18,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
@@ -34,14 +32,12 @@ import picocli.CommandLine.Spec;
         name = "nodes",
         mixinStandardHelpOptions = true,
         description = {
-            "Run many storage nodes on this machine, each with its own store, port and"
-                    + " certificate.",
+            "Run one server per datacenter on this machine, with one disk per storage node.",
             "Measure their idle resource usage, then the recovery from losing a datacenter."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchNodesCommand implements Callable<Integer> {
     private static final int OBJECT_BYTES = 4 << 20;
-    private static final String LOST_DATACENTER_PREFIX = "dc1-";
     private static final List<Topic<?>> TOPICS =
             List.of(
                     Topics.HEARTBEATS,
@@ -83,21 +79,23 @@ public final class BenchNodesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (datacenters < 3 || nodes < 1 || nodes % datacenters != 0) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "expected at least 3 datacenters with the same number of nodes");
+        }
         Path directory = Files.createTempDirectory("cyxcloud-bench");
-        PrintWriter err = spec.commandLine().getErr();
-        Map<String, String> settings =
-                Map.of(
-                        "dev.nodes",
-                        String.valueOf(nodes),
-                        "dev.datacenters",
-                        String.valueOf(datacenters),
-                        "dev.nodeCapacity",
-                        String.valueOf(Math.max(1L << 30, data.bytes())),
-                        "repair.grace",
-                        "10s");
+        String[] settings = {
+            BenchCluster.NO_BACKUP,
+            "node.capacity=" + Math.max(1L << 30, data.bytes()),
+            "repair.grace=10s"
+        };
         long startNs = System.nanoTime();
-        try (BenchCluster cluster = BenchCluster.start(directory, settings, err::println);
+        try (BenchCluster cluster = new BenchCluster(directory, nodes / datacenters, settings);
                 StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
+            for (int number = 2; number <= datacenters; number++) {
+                cluster.join("dc" + number, nodes / datacenters);
+            }
             cluster.awaitHealthy(nodes);
             out().printf(Locale.ROOT, "%d nodes joined after %.1f s%n", nodes, since(startNs));
             measureIdle(cluster);
@@ -113,14 +111,14 @@ public final class BenchNodesCommand implements Callable<Integer> {
 
     /** Measures CPU time and memory while the cluster receives no requests. */
     private void measureIdle(BenchCluster cluster) throws InterruptedException {
-        List<Long> self = List.of(ProcessHandle.current().pid());
-        double cpu = ProcessTable.read().cpuSecondsOf(self);
+        List<Long> servers = ProcessHandle.current().children().map(ProcessHandle::pid).toList();
+        double cpu = ProcessTable.read().cpuSecondsOf(servers);
         Thread.sleep(Duration.ofSeconds(seconds));
-        double used = ProcessTable.read().cpuSecondsOf(self) - cpu;
-        long residentBytes = ProcessTable.read().residentBytesOf(self);
+        double used = ProcessTable.read().cpuSecondsOf(servers) - cpu;
+        long residentBytes = ProcessTable.read().residentBytesOf(servers);
         out().printf(
                         Locale.ROOT,
-                        "idle, including the broker and all other roles: %.1f ms of CPU time per"
+                        "idle, including the log and all other roles: %.1f ms of CPU time per"
                                 + " second and %.1f MB of memory per node%n",
                         used * 1e3 / seconds / nodes,
                         residentBytes / 1e6 / nodes);
@@ -141,27 +139,18 @@ public final class BenchNodesCommand implements Callable<Integer> {
 
     private void failDatacenter(BenchCluster cluster, StoredObjects objects, long count)
             throws Exception {
-        List<String> lost =
-                cluster.roles().nodeNames().stream()
-                        .filter(node -> node.startsWith(LOST_DATACENTER_PREFIX))
-                        .toList();
+        int lost = nodes / datacenters;
         long startNs = System.nanoTime();
-        try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Callable<Void>> stops =
-                    lost.stream().map(node -> stopping(cluster, node)).toList();
-            for (Future<Void> stopped : all.invokeAll(stops)) {
-                stopped.get();
-            }
-        }
+        cluster.processes().getLast().stop();
         for (long object = 0; object < count; object++) {
             objects.get(object);
         }
         out().printf(
                         Locale.ROOT,
                         "stopped the %d nodes of one datacenter; all %d objects are readable%n",
-                        lost.size(),
+                        lost,
                         count);
-        cluster.awaitHealthy(nodes - lost.size());
+        cluster.awaitHealthy(nodes - lost);
         BenchCluster.await(() -> degraded(cluster.chunks()) > 0);
         List<ChunkLocation> chunks = cluster.chunks();
         out().printf(
@@ -178,13 +167,6 @@ public final class BenchNodesCommand implements Callable<Integer> {
 
     private static long degraded(List<ChunkLocation> chunks) {
         return chunks.stream().filter(chunk -> !chunk.health().missing().isEmpty()).count();
-    }
-
-    private static Callable<Void> stopping(BenchCluster cluster, String node) {
-        return () -> {
-            cluster.roles().stop(node);
-            return null;
-        };
     }
 
     private static double since(long startNs) {

@@ -11,7 +11,6 @@ import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.perf.s3.StoredObjects;
 import io.cyxcloud.server.config.ByteSize;
 import io.cyxcloud.server.process.DirectoryTree;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -32,7 +31,7 @@ import picocli.CommandLine.Spec;
         name = "rebalance",
         mixinStandardHelpOptions = true,
         description = {
-            "Add two empty nodes to a cluster on this machine. Measure GET latency with and"
+            "Add two empty disks to a server on this machine. Measure GET latency with and"
                     + " without",
             "rebalancing, and how much of the rebalance budget the moves use."
         })
@@ -80,19 +79,20 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Path directory = Files.createTempDirectory("cyxcloud-bench");
-        PrintWriter err = spec.commandLine().getErr();
-        Map<String, String> settings =
-                Map.of(
-                        "dev.nodes",
-                        String.valueOf(NODES),
-                        "dev.nodeCapacity",
-                        String.valueOf(
-                                data.bytes() / 4), // Each node holds about a tenth of the data.
-                        "repair.rebalanceBytesPerHour",
-                        String.valueOf(budget.bytes()));
-        try (BenchCluster cluster = BenchCluster.start(directory, settings, err::println);
-                StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
-            measure(cluster, objects);
+        String[] settings = {
+            BenchCluster.NO_BACKUP,
+            "node.capacity=" + data.bytes() / 4, // Each node holds about a tenth of the data.
+            "repair.rebalanceBytesPerHour=" + budget.bytes()
+        };
+        try (BenchCluster cluster = new BenchCluster(directory, NODES - 2, settings)) {
+            try (StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
+                objects.store(objectCount());
+            }
+            cluster.run("rebalance", "pause");
+            cluster.restart(NODES);
+            try (StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
+                measure(cluster, objects);
+            }
             return 0;
         } finally {
             DirectoryTree.delete(directory);
@@ -100,18 +100,7 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
     }
 
     private void measure(BenchCluster cluster, StoredObjects objects) throws Exception {
-        List<String> empty =
-                cluster.roles().nodeNames().stream().filter(node -> node.endsWith("-n4")).toList();
-        List<String> joining = empty.subList(empty.size() - 2, empty.size());
-        for (String node : joining) {
-            cluster.roles().stop(node);
-        }
-        cluster.awaitHealthy(NODES - joining.size());
-        objects.store(Math.max(1, data.bytes() / OBJECT_BYTES));
-        cluster.run("rebalance", "pause");
-        for (String node : joining) {
-            cluster.roles().start(node);
-        }
+        List<NodeId> joining = List.of(BenchCluster.node(NODES - 1), BenchCluster.node(NODES));
         cluster.awaitHealthy(NODES);
         var _ = load(objects);
 
@@ -138,24 +127,28 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
         spec.commandLine().getOut().flush();
     }
 
+    private long objectCount() {
+        return Math.max(1, data.bytes() / OBJECT_BYTES);
+    }
+
     private Phase load(StoredObjects objects) throws InterruptedException {
         long sinceMs = System.currentTimeMillis();
-        OpenLoopLoad.Result result = new OpenLoopLoad(objects::get).run(gets, seconds);
+        OpenLoopLoad.Result result =
+                new OpenLoopLoad(number -> objects.get(number % objectCount())).run(gets, seconds);
         return new Phase(result, sinceMs, System.currentTimeMillis());
     }
 
     /** Returns the mean bytes per second that each of the nodes received. */
-    private static double receiveRate(BenchCluster cluster, List<String> nodes, Phase phase) {
+    private static double receiveRate(BenchCluster cluster, List<NodeId> nodes, Phase phase) {
         Map<ChunkId, Integer> sizes = new HashMap<>();
         cluster.chunks().forEach(chunk -> sizes.put(chunk.chunk(), chunk.shardSizeBytes()));
-        List<NodeId> receivers = nodes.stream().map(NodeId::new).toList();
         long[] bytes = {0};
         EventFeed feed =
                 new EventFeed(cluster.kafka(), Map.of(Topics.REPAIR_EVENTS, phase.sinceMs()));
         try {
             feed.drain(entry -> {
                 if (entry.value() instanceof ShardRelocated moved
-                        && receivers.contains(moved.to())
+                        && nodes.contains(moved.to())
                         && moved.atMs() >= phase.sinceMs()
                         && moved.atMs() < phase.untilMs()) {
                     bytes[0] += sizes.getOrDefault(moved.shard().chunk(), 0);

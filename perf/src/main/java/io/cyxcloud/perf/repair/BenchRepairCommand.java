@@ -10,6 +10,7 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.perf.cluster.BenchCluster;
+import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.perf.s3.StoredObjects;
 import io.cyxcloud.server.config.ByteSize;
@@ -17,7 +18,6 @@ import io.cyxcloud.server.process.DirectoryTree;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -44,7 +44,6 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchRepairCommand implements Callable<Integer> {
     private static final int OBJECT_BYTES = 16 << 20;
-    private static final String REPAIR = "repair";
 
     /** One shard may temporarily occupy two nodes while another still needs a target. */
     private static final int SPARE_NODES = 1;
@@ -81,18 +80,15 @@ public final class BenchRepairCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Path directory = Files.createTempDirectory("cyxcloud-bench");
         int nodes = StorageClass.STANDARD.scheme().totalShards() + 2 * rounds + SPARE_NODES;
-        PrintWriter err = spec.commandLine().getErr();
-        Map<String, String> settings =
-                Map.of("dev.nodes", String.valueOf(nodes), "repair.grace", "1ms");
-        try (BenchCluster cluster = BenchCluster.start(directory, settings, err::println);
+        try (BenchCluster cluster = new BenchCluster(directory, nodes, BenchCluster.NO_BACKUP);
                 StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
             objects.store(Math.max(1, data.bytes() / OBJECT_BYTES));
             cluster.awaitDegraded(0);
             cluster.run("rebalance", "pause");
-            List<String> victims = failureOrder(cluster.roles().nodeNames());
+            int victim = BenchServer.FIRST_PLAIN_DISK;
             for (int round = 0; round < rounds; round++) {
-                RebuildRate automatic = measureAutomaticRepair(cluster, victims.get(2 * round));
-                RebuildRate direct = measureDirectRebuild(cluster, victims.get(2 * round + 1));
+                RebuildRate automatic = measureAutomaticRepair(cluster, victim++);
+                RebuildRate direct = measureDirectRebuild(cluster, victim++);
                 print(round + 1, automatic, direct);
             }
             return 0;
@@ -101,25 +97,18 @@ public final class BenchRepairCommand implements Callable<Integer> {
         }
     }
 
-    /** Orders the nodes so that the last node of each datacenter comes first. */
-    private static List<String> failureOrder(List<String> nodes) {
-        return nodes.stream()
-                .sorted(Comparator.comparing((String node) -> node.split("-n", 2)[1]).reversed())
-                .toList();
-    }
-
     /**
      * Times automatic repair from the first command to the last outcome, which excludes failure
      * detection.
      */
-    private static RebuildRate measureAutomaticRepair(BenchCluster cluster, String victim)
+    private static RebuildRate measureAutomaticRepair(BenchCluster cluster, int victim)
             throws Exception {
         Map<ChunkId, Integer> sizes = new HashMap<>();
         cluster.chunks().forEach(chunk -> sizes.put(chunk.chunk(), chunk.shardSizeBytes()));
         long sinceMs = System.currentTimeMillis();
         long lost = soleCopyCount(cluster, victim);
-        cluster.roles().stop(victim);
-        cluster.awaitFailed(victim);
+        cluster.pullDisk(victim);
+        cluster.run("machine", "remove", "--lost", "--yes", BenchCluster.node(victim).toString());
         LongSummaryStatistics times = new LongSummaryStatistics();
         LongSummaryStatistics bytes = new LongSummaryStatistics();
         EventFeed feed =
@@ -148,11 +137,9 @@ public final class BenchRepairCommand implements Callable<Integer> {
                 bytes.getCount(), bytes.getSum(), (times.getMax() - times.getMin()) / 1e3);
     }
 
-    private RebuildRate measureDirectRebuild(BenchCluster cluster, String victim) throws Exception {
+    private RebuildRate measureDirectRebuild(BenchCluster cluster, int victim) throws Exception {
         long lost = soleCopyCount(cluster, victim);
-        cluster.roles().stop(REPAIR);
-        cluster.roles().stop(victim);
-        cluster.awaitFailed(victim);
+        cluster.pullDisk(victim); // Automatic repair waits for its grace period.
         cluster.awaitDegraded(lost);
         List<ChunkLocation> degraded =
                 cluster.chunks().stream()
@@ -160,7 +147,6 @@ public final class BenchRepairCommand implements Callable<Integer> {
                         .toList();
         RebuildRate rate = new DirectRebuild(cluster, concurrency).run(degraded);
         cluster.awaitDegraded(0);
-        cluster.roles().start(REPAIR);
         return rate;
     }
 
@@ -168,8 +154,8 @@ public final class BenchRepairCommand implements Callable<Integer> {
      * Counts the chunks with a shard that only this node holds. Copies on failed nodes are still
      * listed and must be ignored.
      */
-    private static long soleCopyCount(BenchCluster cluster, String node) {
-        NodeId id = new NodeId(node);
+    private static long soleCopyCount(BenchCluster cluster, int disk) {
+        NodeId id = BenchCluster.node(disk);
         return cluster.chunks().stream()
                 .filter(chunk -> {
                     List<ShardLocation> available =

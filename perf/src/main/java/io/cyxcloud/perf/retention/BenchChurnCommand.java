@@ -1,6 +1,7 @@
 package io.cyxcloud.perf.retention;
 
 import io.cyxcloud.perf.cluster.BenchCluster;
+import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.perf.measure.OpenLoopLoad;
 import io.cyxcloud.perf.s3.StoredObjects;
 import io.cyxcloud.server.error.OperatorException;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import picocli.CommandLine.Command;
@@ -87,8 +87,7 @@ public final class BenchChurnCommand implements Callable<Integer> {
         Path directory = Files.createTempDirectory("cyxcloud-bench");
         PrintWriter out = new PrintWriter(spec.commandLine().getOut(), true);
         try (BenchCluster cluster =
-                        BenchCluster.start(
-                                directory, settings(), spec.commandLine().getErr()::println);
+                        new BenchCluster(directory, BenchServer.DISKS_WIDE, settings());
                 StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
             objects.store(keys);
             out.println(DiskUse.header());
@@ -108,28 +107,19 @@ public final class BenchChurnCommand implements Callable<Integer> {
         }
     }
 
-    private Map<String, String> settings() {
+    private String[] settings() {
         String window = seconds + "s";
         String tenth = seconds * 100 + "ms";
-        return Map.of(
-                "log.checkpoints",
-                "true",
-                "placement.horizon",
-                window,
-                "kafka.transientSize",
-                "2MiB",
-                "log.retention",
-                window,
-                "log.archiveRetention",
-                window,
-                "log.checkpointEvery",
-                window,
-                "log.backupEvery",
-                seconds * 250 + "ms",
-                "ingest.packAfter",
-                tenth,
-                "ingest.packEvery",
-                tenth);
+        return new String[] {
+            "placement.horizon=" + window,
+            "kafka.transientSize=2MiB",
+            "log.retention=" + window,
+            "log.archiveRetention=" + window,
+            "log.checkpointEvery=" + window,
+            "log.backupEvery=" + seconds * 250 + "ms",
+            "ingest.packAfter=" + tenth,
+            "ingest.packEvery=" + tenth
+        };
     }
 
     /** Returns the mean disk use during the window. */

@@ -7,15 +7,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** The allocated bytes of a development cluster's parts, including their reserves. */
+/** The allocated bytes of a server's parts on all its disks, including their reserves. */
 record DiskUse(long brokerBytes, long stateBytes, long nodeBytes) {
     /**
      * Measures with {@code du}, because Java reports neither holes nor preallocated blocks, and
      * would count hard links twice.
      */
     static DiskUse measure(Path cluster) throws IOException, InterruptedException {
+        String totals = "for part in log state shards; do du -skc d*/$part | tail -n 1; done";
         Process du =
-                new ProcessBuilder("du", "-sk", "broker", "state", "nodes")
+                new ProcessBuilder("sh", "-c", totals)
                         .directory(cluster.toFile())
                         .redirectError(ProcessBuilder.Redirect.DISCARD) // files come and go
                         .start();
@@ -25,7 +26,7 @@ record DiskUse(long brokerBytes, long stateBytes, long nodeBytes) {
                         .map(line -> Long.parseLong(line.split("\\s", 2)[0]) << 10)
                         .toList();
         var _ = du.waitFor();
-        if (bytes.size() != 3) {
+        if (bytes.size() != 3 || bytes.contains(0L)) {
             throw new IOException("du could not measure " + cluster);
         }
         return new DiskUse(bytes.get(0), bytes.get(1), bytes.get(2));

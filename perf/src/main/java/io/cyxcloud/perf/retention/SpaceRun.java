@@ -5,15 +5,14 @@ import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.perf.cluster.BenchCluster;
+import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.perf.s3.StoredObjects;
 import io.cyxcloud.placement.api.Metadata;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.Locale;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -51,16 +50,6 @@ final class SpaceRun {
     private static final int SETTLE_INTERVALS_MAX = 120;
     private static final double STABLE_SHARE = 0.002;
 
-    /** Both phases shorten delays, and each sets its own log retention. The archive is kept. */
-    private static final Map<String, String> SETTINGS =
-            Map.of(
-                    "ingest.packAfter", "5s",
-                    "ingest.packEvery", "5s",
-                    "kafka.waitMax", "1h",
-                    "log.checkpoints", "true",
-                    "placement.horizon", "10s",
-                    "placement.sessionTimeout", "30s");
-
     /**
      * The settled disk use.
      *
@@ -87,7 +76,7 @@ final class SpaceRun {
     /** Stores the objects, waits until they are packed, and returns the disk use before that. */
     DiskUse load() throws IOException, InterruptedException {
         report.accept("starting a cluster in " + directory);
-        try (BenchCluster cluster = start("log.retentionSize", "16GiB");
+        try (BenchCluster cluster = start("log.retentionSize=16GiB");
                 StoredObjects objects = cluster.objects(OBJECT_BYTES);
                 ExecutorService workers = Executors.newFixedThreadPool(CONCURRENCY)) {
             DiskUse empty = DiskUse.measure(directory);
@@ -109,7 +98,7 @@ final class SpaceRun {
 
     /** Checkpoints and truncates the log, verifies a sample of the objects, and measures. */
     Result measure() throws IOException, InterruptedException {
-        try (BenchCluster cluster = start("log.retention", "1m");
+        try (BenchCluster cluster = start("log.retention=1m");
                 StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
             Retries.Step checkpoint = () -> cluster.run("log", "checkpoint", "--truncate");
             // A segment is deleted only once an append has closed it under the short retention.
@@ -132,13 +121,19 @@ final class SpaceRun {
         }
     }
 
-    private BenchCluster start(String key, String value) throws IOException, InterruptedException {
-        Map<String, String> settings = new HashMap<>(SETTINGS);
-        settings.put(key, value);
+    /** Both phases shorten delays, and each sets its own log retention. The archive is kept. */
+    private BenchCluster start(String retention) throws IOException, InterruptedException {
+        String[] settings = {
+            "ingest.packAfter=5s",
+            "ingest.packEvery=5s",
+            "placement.horizon=10s",
+            "placement.sessionTimeout=30s",
+            retention
+        };
         return retries.call(
                 "start the cluster",
                 START_ATTEMPTS_MAX,
-                () -> BenchCluster.start(directory, settings, report));
+                () -> new BenchCluster(directory, BenchServer.DISKS_WIDE, settings));
     }
 
     private void store(StoredObjects objects, ExecutorService workers, long from, long end)

@@ -51,24 +51,22 @@ public final class BenchS3Command implements Callable<Integer> {
     @Option(
             names = "--access-key",
             paramLabel = "KEY",
-            description =
-                    "Access key. Default: AWS_ACCESS_KEY_ID, or the development cluster's key.")
+            description = "Access key. Default: AWS_ACCESS_KEY_ID, or the local server's key.")
     @Nullable String accessKey;
 
     @Option(
             names = "--secret-key",
             paramLabel = "SECRET",
             description =
-                    "Secret key. Default: AWS_SECRET_ACCESS_KEY, or the development cluster's"
-                            + " secret.")
+                    "Secret key. Default: AWS_SECRET_ACCESS_KEY, or the local server's secret.")
     @Nullable String secretKey;
 
     @Option(
             names = "--data",
-            defaultValue = "data",
+            defaultValue = "data/d1",
             paramLabel = "DIR",
             description =
-                    "Data directory of the development cluster whose credentials to use. Default:"
+                    "A disk of the server whose credentials to use. Default:"
                             + " ${DEFAULT-VALUE}.")
     Path data;
 
@@ -182,7 +180,10 @@ public final class BenchS3Command implements Callable<Integer> {
         }
         AwsCredentials credentials =
                 CredentialSource.find(
-                                accessKey, secretKey, System.getenv(), data.resolve("credentials"))
+                                accessKey,
+                                secretKey,
+                                System.getenv(),
+                                data.resolve("cluster/credentials"))
                         .orElseThrow(() ->
                                 usageError(
                                         "no credentials: pass --access-key and --secret-key, or set"

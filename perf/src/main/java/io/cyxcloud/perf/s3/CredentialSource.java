@@ -9,18 +9,14 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
-/**
- * Resolves credentials from command-line options, then the environment, then a development
- * cluster's file.
- */
+/** Resolves credentials from command-line options, then the environment, then a server's file. */
 final class CredentialSource {
     private CredentialSource() {}
 
     /**
      * Returns the first complete key pair.
      *
-     * @param file a development cluster's credentials file, with one line each for the access key
-     *     and the secret
+     * @param file a server's credentials file, with one line each for the access key and the secret
      */
     static Optional<AwsCredentials> find(
             @Nullable String accessKey,

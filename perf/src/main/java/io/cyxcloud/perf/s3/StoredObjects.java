@@ -27,7 +27,6 @@ public final class StoredObjects implements Closeable {
     private final int sizeBytes;
     private final Payload payload;
     private final Queue<S3Session> idle = new ConcurrentLinkedQueue<>();
-    private long count;
 
     public StoredObjects(URI endpoint, AwsCredentials credentials, int sizeBytes) {
         this.endpoint = endpoint;
@@ -65,12 +64,10 @@ public final class StoredObjects implements Closeable {
             throw new IOException(
                     "could not store the objects: " + workers.failedCount() + " errors");
         }
-        count = objectCount;
     }
 
-    /** Reads one object. The number is taken modulo the object count. */
-    public void get(long number) {
-        long index = number % count;
+    /** Reads one object. */
+    public void get(long index) {
         send(session -> session.get(key(index), new BodyCheck(payload, index, false)));
     }
 

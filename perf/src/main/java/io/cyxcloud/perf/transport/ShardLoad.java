@@ -7,6 +7,7 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.server.machine.run.MachineOptions;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.ShardClientConfig;
 import io.cyxcloud.shardstore.client.Transport;
@@ -18,8 +19,6 @@ import io.cyxcloud.shardstore.server.ShardServer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -74,9 +73,7 @@ final class ShardLoad implements TransportLoad {
     }
 
     private static NodeEndpoint freeEndpoint() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new NodeEndpoint("127.0.0.1", socket.getLocalPort());
-        }
+        return new NodeEndpoint("127.0.0.1", MachineOptions.freePort());
     }
 
     @Override

@@ -34,17 +34,13 @@ class ComparisonRunTest {
             #!/bin/sh
             home=$(dirname "$0")
             echo "$@" >>"$home/arguments"
-            mkdir -p "$3/run"
-            printf 'aws_access_key_id = key\\naws_secret_access_key = secret\\n' >"$3/credentials"
-            for node in dc1-n2 dc2-n2; do
-              (exec sleep 600) &
-              echo $! | tee -a "$home/pids" >"$3/run/$node.pid"
-            done
+            mkdir -p d1/cluster
+            printf 'aws_access_key_id = key\\naws_secret_access_key = secret\\n' >d1/cluster/credentials
+            (exec sleep 600) &
+            echo $! >>"$home/pids"
             echo $$ >>"$home/pids"
             printf '  endpoint    ENDPOINT\\nReady in 0.1 s.\\n'
             wait
-            # Stays alive without children, as a cluster whose nodes were killed does.
-            exec sleep 600
             """;
 
     @TempDir Path root;
@@ -160,13 +156,13 @@ class ComparisonRunTest {
     }
 
     @Test
-    void degradedReadsKillNodesOfSeparateProcesses() throws Exception {
+    void degradedReadsPullDisks() throws Exception {
         assertThat(run(progress::add, GET.overTcp(2))).hasSize(1);
 
-        assertThat(progress).contains("killing 2 nodes of A", "killing 2 nodes of B");
+        assertThat(progress).contains("pulling 2 disks of A", "pulling 2 disks of B");
         assertThat(root.resolve("B/arguments"))
                 .content()
-                .contains("--processes", "net.transport=tcp");
+                .contains("server", "/d14", "net.transport=tcp");
     }
 
     @Test

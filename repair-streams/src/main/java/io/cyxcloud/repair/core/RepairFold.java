@@ -32,8 +32,8 @@ public final class RepairFold {
     /** Number of failed target nodes remembered per chunk. */
     private static final int FAILED_NODES_MAX = 16;
 
-    /** Tolerated between repair processes; also covers the longest wait for a target. */
-    private static final long CLOCK_SKEW_MS_MAX = 3_600_000;
+    /** Tolerated between repair processes. */
+    private static final long CLOCK_SKEW_MS_MAX = 10_000;
 
     private RepairFold() {}
 
@@ -114,19 +114,16 @@ public final class RepairFold {
     }
 
     /**
-     * Makes the row due now if it was written by a clock that was far ahead, and otherwise returns
-     * it unchanged. Its lease, backoff or grace period would delay the repair until that clock's
-     * time.
+     * Makes the row due now if it was written by a clock that was ahead, and otherwise returns it
+     * unchanged. Its lease, backoff or grace period would delay the repair until that clock's time.
      */
     public static RepairRow withoutFutureTimes(RepairRow row, RepairLimits limits, long nowMs) {
-        long waitMsMax =
-                Math.max(limits.graceMs(), Math.max(limits.leaseMs(), limits.backoffMsMax()));
         RepairScheduled command = row.inFlight();
-        long latestMs =
-                Math.max(
-                        Math.max(row.dueMs(), row.notBeforeMs()),
-                        Math.max(row.sinceMs(), command == null ? 0 : command.leaseEndMs()));
-        if (latestMs <= nowMs + waitMsMax + CLOCK_SKEW_MS_MAX) {
+        long latestMs = nowMs + CLOCK_SKEW_MS_MAX;
+        if (row.sinceMs() <= latestMs
+                && row.notBeforeMs() <= latestMs + limits.backoffMsAfter(row.attempts())
+                && row.dueMs() <= latestMs + limits.waitMsMax()
+                && (command == null || command.leaseEndMs() <= latestMs + limits.leaseMs())) {
             return row;
         }
         return RepairRow.of(

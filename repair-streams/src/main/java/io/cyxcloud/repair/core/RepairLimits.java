@@ -52,6 +52,11 @@ public record RepairLimits(
         return Math.clamp(ageMs / NO_TARGET_AGE_DIVISOR, noTargetMs, NO_TARGET_MS_MAX);
     }
 
+    /** Returns the longest wait of any kind. */
+    long waitMsMax() {
+        return Math.max(Math.max(graceMs, NO_TARGET_MS_MAX), Math.max(leaseMs, backoffMsMax));
+    }
+
     /** Returns the backoff after this many consecutive attempts that restored no shard. */
     public long backoffMsAfter(int attempts) {
         int doublings = Math.clamp(attempts - 1L, 0, DOUBLINGS_MAX);

@@ -44,6 +44,15 @@ class RepairFoldTest {
     }
 
     @Test
+    void aBackoffByAClockThatWasMinutesAheadEnds() {
+        RepairLimits limits = RepairLimits.DEFAULT;
+        RepairRow row = applyDegraded(null, 0, 0, 3).withEnded(List.of(), 125_000, 125_000);
+
+        assertThat(RepairFold.withoutFutureTimes(row, limits, 120_000)).isEqualTo(row);
+        assertThat(RepairFold.withoutFutureTimes(row, limits, 1_000).dueMs()).isEqualTo(1_000);
+    }
+
+    @Test
     void futureTimestampDoesNotDelayRepair() {
         for (long eventMs : new long[] {-1, 0, 4_000, 9_000_000}) {
             RepairRow row = applyDegraded(null, eventMs, 5_000, 3);

@@ -43,6 +43,7 @@ final class BucketModes {
                     Operation.COPY_OBJECT,
                     Operation.DELETE_OBJECT,
                     Operation.OBJECT_TAGGING,
+                    Operation.UPDATE_OBJECT_ENCRYPTION,
                     Operation.OBJECT_RETENTION,
                     Operation.OBJECT_LEGAL_HOLD);
 

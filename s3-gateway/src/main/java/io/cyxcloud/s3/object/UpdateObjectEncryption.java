@@ -14,6 +14,7 @@ import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.OperationHandler;
+import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.VersionParameter;
@@ -44,6 +45,7 @@ public final class UpdateObjectEncryption implements OperationHandler {
         }
         String bucketKey = kms.childText("BucketKeyEnabled");
         boolean hasBucketKey = bucketKey != null && Boolean.parseBoolean(bucketKey.strip());
+        ReadThrough.pull(call);
         var _ = VersionUpdate.run(call, row -> command(call, row, arn.strip(), hasBucketKey));
         return Reply.empty(200);
     }

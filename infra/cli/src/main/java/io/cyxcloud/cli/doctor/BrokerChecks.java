@@ -68,7 +68,7 @@ public final class BrokerChecks {
                             "brokers",
                             "no response from %s: %s"
                                     .formatted(kafka.bootstrapServers(), e.getMessage()),
-                            "start a broker ('cyxcloud broker', 'cyxcloud dev'), or correct kafka.bootstrapServers and tls.* (for an external Kafka, security.protocol in kafka.properties)"));
+                            "start a broker ('cyxcloud broker', 'cyxcloud server'), or correct kafka.bootstrapServers and tls.* (for an external Kafka, security.protocol in kafka.properties)"));
         }
         return found;
     }

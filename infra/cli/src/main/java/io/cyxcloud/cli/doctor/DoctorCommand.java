@@ -1,11 +1,9 @@
 package io.cyxcloud.cli.doctor;
 
-import io.cyxcloud.cli.dev.DevPorts;
 import io.cyxcloud.cli.doctor.Diagnosis.Grade;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.json.EventJson;
-import io.cyxcloud.server.machine.disk.DiskLabel;
 import io.cyxcloud.server.machine.run.LocalServer;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -13,7 +11,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,7 +23,7 @@ import picocli.CommandLine.Spec;
         name = "doctor",
         description = "Diagnose problems with this installation and suggest fixes.",
         footer = {
-            "Checks the configuration, certificates, disks, limits, ports, brokers, topics,"
+            "Checks the configuration, certificates, disks, limits, brokers, topics,"
                     + " durability and clocks. To check the health of stored data, use 'cyxcloud"
                     + " status' and 'cyxcloud verify'.",
             "Exit code: 0 if all checks pass, 1 otherwise."
@@ -42,8 +39,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (DiskLabel.existsIn(broker.data())
-                && LocalServer.ofDisk(System.getenv(), broker.data()).isEmpty()) {
+        if (broker.hasDisks() && LocalServer.ofDisk(System.getenv(), broker.data()).isEmpty()) {
             List<Diagnosis> stopped = new ArrayList<>(MachineChecks.run(List.of(broker.data())));
             stopped.add(
                     Diagnosis.problem(
@@ -54,22 +50,13 @@ public final class DoctorCommand implements Callable<Integer> {
         }
         // An invalid configuration fails here, with its location in the message.
         CyxConfig config = broker.load("doctor");
-        Optional<LocalServer> server = broker.server();
-        Optional<DevPorts> dev =
-                server.isPresent() ? Optional.empty() : DevPorts.read(broker.data());
-        List<Path> directories;
-        if (server.isPresent()) {
-            directories = server.get().info().directories().stream().map(Path::of).toList();
-        } else {
-            directories =
-                    dev.isPresent() ? List.of(broker.data()) : MachineChecks.directories(config);
-        }
+        List<Path> directories =
+                broker.server()
+                        .map(server -> server.info().directories().stream().map(Path::of).toList())
+                        .orElseGet(() -> MachineChecks.directories(config));
         List<Diagnosis> diagnoses = new ArrayList<>(MachineChecks.run(directories));
         diagnoses.addAll(CertificateChecks.run(config, Instant.now()));
-        List<Diagnosis> brokers = new BrokerChecks(config.kafka()).run();
-        diagnoses.addAll(brokers);
-        dev.ifPresent(ports ->
-                diagnoses.addAll(PortChecks.run(ports, brokers.getFirst().grade() == Grade.OK)));
+        diagnoses.addAll(new BrokerChecks(config.kafka()).run());
         return print(diagnoses);
     }
 

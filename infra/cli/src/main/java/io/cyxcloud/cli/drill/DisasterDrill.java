@@ -1,7 +1,5 @@
 package io.cyxcloud.cli.drill;
 
-import io.cyxcloud.cli.dev.DevCluster;
-import io.cyxcloud.cli.dev.DevDirectory;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.query.AppliedPosition;
@@ -23,7 +21,11 @@ import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.PlacementSection;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.format.DataFormat;
+import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.run.Machine;
+import io.cyxcloud.server.machine.run.MachineOptions;
+import io.cyxcloud.server.machine.run.Recovery;
+import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.tools.archive.ExportSession;
 import io.cyxcloud.tools.restore.LogRestore;
@@ -46,7 +48,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 
@@ -60,20 +61,10 @@ public final class DisasterDrill {
     private static final Duration BACKUP_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration BACKUP_POLL = Duration.ofMillis(500);
 
-    /** Files that survive the disaster: shards, keys, certificates and ports. */
-    private static final List<String> SURVIVING_FILES =
-            List.of(
-                    "nodes",
-                    "keys",
-                    "pki",
-                    "credentials",
-                    "dev.yaml",
-                    DataFormat.DEV.fileName(),
-                    "lock",
-                    "logs");
+    /** Enough for erasure coding and a replicated log. */
+    private static final int DISK_COUNT = 4;
 
-    private final ConfigLoader settings;
-    private final Path data;
+    private final MachineOptions options;
     private final Path scratch;
     private final BackupStore export;
     private final boolean fromExport;
@@ -97,15 +88,19 @@ public final class DisasterDrill {
             boolean fromExport,
             int objectCount,
             Consumer<String> progress) {
-        this.data = scratch.resolve("data");
         // The second half of the objects must stay in the log, after the last checkpoint.
-        this.settings =
+        ConfigLoader own =
                 settings.copy()
-                        .set("dev.dataDir", data.toString(), "drill")
+                        .setIfAbsent("kafka.waitMax", "5m")
                         .set("ingest.packAfter", "1d", "drill")
                         .set("log.checkpoints", "true", "drill")
                         .set("log.checkpointEvery", "1d", "drill")
                         .set("log.backupEvery", "2s", "drill");
+        List<Path> disks = MachineOptions.disksIn(scratch.resolve("data"), DISK_COUNT);
+        // Its own run directory hides the drill from commands that look for this machine's server.
+        Map<String, String> environment =
+                Map.of("RUNTIME_DIRECTORY", scratch.resolve("run").toString());
+        this.options = new MachineOptions(own, disks, "", "", false, environment);
         this.scratch = scratch;
         this.export = export;
         this.fromExport = fromExport;
@@ -122,19 +117,21 @@ public final class DisasterDrill {
 
     /** Runs the drill. */
     public DrillReport run() throws Exception {
-        progress.accept("starting a cluster in " + data);
+        progress.accept("starting a server in " + scratch);
         Baseline before;
         long disasterMs;
-        try (DevCluster cluster = DevCluster.prepare(settings, progress);
-                S3Bucket bucket = bucket(cluster)) {
-            cluster.start();
-            before = write(cluster, bucket);
+        try (Machine machine = open();
+                S3Bucket bucket = bucket(machine)) {
+            machine.start();
+            machine.startRemaining();
+            before = write(machine, bucket);
             disasterMs = System.currentTimeMillis();
         }
-        destroy();
-        progress.accept(
-                "destroyed the brokers and state stores; kept: "
-                        + String.join(", ", SURVIVING_FILES));
+        for (Disk disk : disks()) {
+            DirectoryTree.delete(disk.log());
+            DirectoryTree.delete(disk.state());
+        }
+        progress.accept("destroyed the log replicas and the state stores");
         DrillReport.Salvaged salvaged = salvage(before.objects());
         return recover(before, salvaged, disasterMs);
     }
@@ -142,23 +139,25 @@ public final class DisasterDrill {
     private DrillReport recover(Baseline before, DrillReport.Salvaged salvaged, long disasterMs)
             throws Exception {
         long recoveryStartNs = System.nanoTime();
-        try (DevCluster cluster = DevCluster.prepare(settings, progress);
-                S3Bucket bucket = bucket(cluster)) {
-            CyxConfig config = cluster.operatorConfig().load();
-            cluster.startBrokers();
-            LogRestore.Result restored;
-            long restoredMs;
-            List<PartitionDigest> digests;
-            try (NodeBackup disks =
-                    NodeBackup.ofDisks(config, List.of(cluster.nodesDirectory()), progress)) {
-                restored =
-                        new LogRestore(config.kafka(), progress).run(fromExport ? export : disks);
-                restoredMs = sinceMs(recoveryStartNs);
-                progress.accept("restored the log in %d ms".formatted(restoredMs));
-                digests = replay(config, disks, before.end(), "after");
-            }
-            long startNs = System.nanoTime();
-            cluster.start();
+        LogRestore.Result restored;
+        long restoredMs;
+        List<PartitionDigest> digests;
+        try (Machine machine = open();
+                NodeBackup disks =
+                        NodeBackup.ofServers(machine.operatorConfig().load(), disks(), progress)) {
+            machine.startEmptyLog(new Recovery(disks(), List.of(), false));
+            CyxConfig config = machine.operatorConfig().load();
+            restored = new LogRestore(config.kafka(), progress).run(fromExport ? export : disks);
+            machine.finishRecovery();
+            restoredMs = sinceMs(recoveryStartNs);
+            progress.accept("restored the log in %d ms".formatted(restoredMs));
+            digests = replay(config, disks, before.end(), "after");
+        }
+        long startNs = System.nanoTime();
+        try (Machine machine = open();
+                S3Bucket bucket = bucket(machine)) {
+            machine.start();
+            machine.startRemaining();
             var _ = bucket.get(before.objects().first());
             long startedMs = sinceMs(startNs);
             progress.accept(
@@ -166,7 +165,7 @@ public final class DisasterDrill {
                             .formatted(startedMs));
             List<String> lost = before.late().mismatches(bucket::get);
             List<String> wrong = before.objects().mismatches(bucket::get);
-            KafkaAccess kafka = BrokerLink.access(config.kafka());
+            KafkaAccess kafka = BrokerLink.access(machine.operatorConfig().load().kafka());
             checkpoint(kafka, false); // The recovered cluster must protect its new log.
             List<String> differences = DrillReport.differences(before.digests(), digests);
             differences.addAll(repeatedEvents(kafka));
@@ -185,8 +184,8 @@ public final class DisasterDrill {
         }
     }
 
-    private Baseline write(DevCluster cluster, S3Bucket bucket) throws Exception {
-        CyxConfig config = cluster.operatorConfig().load();
+    private Baseline write(Machine machine, S3Bucket bucket) throws Exception {
+        CyxConfig config = machine.operatorConfig().load();
         KafkaAccess kafka = BrokerLink.access(config.kafka());
         bucket.create();
         DrillObjects objects = new DrillObjects();
@@ -255,9 +254,9 @@ public final class DisasterDrill {
     private DrillReport.Salvaged salvage(DrillObjects written)
             throws IOException, InterruptedException {
         Path directory = scratch.resolve("salvaged");
-        KeyRing keys = FileKeyProvider.open(DevDirectory.keyFile(data));
-        try (Salvage salvage =
-                new Salvage(List.of(data.resolve("nodes")), keys, List.of(), progress)) {
+        KeyRing keys = FileKeyProvider.open(disks().getFirst().keyFile());
+        List<Path> shards = disks().stream().map(Disk::shards).toList();
+        try (Salvage salvage = new Salvage(shards, keys, List.of(), progress)) {
             var _ =
                     salvage.run(
                             new Selection(Set.of(BUCKET), false), new DirectoryTarget(directory));
@@ -271,14 +270,19 @@ public final class DisasterDrill {
         return Files.exists(file) ? Optional.of(Files.readAllBytes(file)) : Optional.empty();
     }
 
-    private void destroy() throws IOException {
-        try (Stream<Path> entries = Files.list(data)) {
-            for (Path one : entries.toList()) {
-                if (!SURVIVING_FILES.contains(one.getFileName().toString())) {
-                    DirectoryTree.delete(one);
-                }
-            }
-        }
+    private Machine open() throws IOException {
+        Thread caller = Thread.currentThread();
+        return Machine.open(
+                options,
+                progress,
+                failure -> {
+                    progress.accept(failure);
+                    caller.interrupt();
+                });
+    }
+
+    private List<Disk> disks() {
+        return options.directories().stream().map(path -> Disk.in(path).orElseThrow()).toList();
     }
 
     private List<PartitionDigest> replay(
@@ -304,12 +308,12 @@ public final class DisasterDrill {
         return new ReplayEnd.AfterPositions(positions);
     }
 
-    private static S3Bucket bucket(DevCluster cluster) {
+    private static S3Bucket bucket(Machine machine) {
+        RootCredentials root = RootCredentials.read(machine.credentialsFile());
         return new S3Bucket(
-                URI.create("http://127.0.0.1:" + cluster.ports().gateway()),
+                URI.create(machine.endpoint()),
                 "us-east-1",
-                S3Endpoint.keyPair(
-                        cluster.credentials().accessKey(), cluster.credentials().secret()),
+                S3Endpoint.keyPair(root.accessKey(), root.secret()),
                 BUCKET);
     }
 

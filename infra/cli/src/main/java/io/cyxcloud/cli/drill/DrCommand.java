@@ -2,15 +2,14 @@ package io.cyxcloud.cli.drill;
 
 import io.cyxcloud.cli.options.ConfigOptions;
 import io.cyxcloud.server.backup.BackupStore;
-import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.server.machine.run.MachineOptions;
 import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.server.process.LogSetup;
 import io.cyxcloud.tools.archive.ArchiveLocation;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -23,15 +22,6 @@ import picocli.CommandLine.Spec;
 @Command(name = "dr", description = "Run a disaster recovery drill (loss of all brokers).")
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class DrCommand {
-    /** Port settings that are set to 0, so that the drill can run next to other clusters. */
-    private static final List<String> FREE_PORTS =
-            List.of(
-                    "gateway.port",
-                    "broker.port",
-                    "broker.controllerPort",
-                    "placement.port",
-                    "dev.nodePort",
-                    "console.port");
 
     @Spec private CommandSpec spec;
 
@@ -81,7 +71,7 @@ public final class DrCommand {
                                     : exportLocation);
             DrillReport report =
                     new DisasterDrill(
-                                    settings(config),
+                                    MachineOptions.onFreePort(config.loader()),
                                     scratch,
                                     archive,
                                     exportLocation != null,
@@ -97,12 +87,6 @@ public final class DrCommand {
                 DirectoryTree.delete(scratch);
             }
         }
-    }
-
-    private static ConfigLoader settings(ConfigOptions config) {
-        ConfigLoader loader = config.loader().set("dev.console", "false", "drill");
-        FREE_PORTS.forEach(port -> loader.set(port, "0", "drill"));
-        return loader;
     }
 
     private static String text(DrillReport report) {

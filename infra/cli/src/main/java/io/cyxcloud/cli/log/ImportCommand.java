@@ -2,6 +2,7 @@ package io.cyxcloud.cli.log;
 
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.tools.archive.ArchiveLocation;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +36,7 @@ public final class ImportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         restore.restore(
-                spec, broker.awaitBroker("log").kafka(), ArchiveLocation.open(location), () -> {});
+                spec, broker.awaitBroker("log").kafka(), ArchiveLocation.open(location), List::of);
         return 0;
     }
 }

@@ -3,8 +3,11 @@ package io.cyxcloud.cli.log;
 import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.server.json.EventJson;
 import io.cyxcloud.tools.restore.LogRestore;
+import io.cyxcloud.tools.restore.ReplicaTail;
 import io.cyxcloud.tools.restore.RestorePlan;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -33,12 +36,40 @@ final class LogReport {
                 ? EventJson.render(result).toString()
                 : String.format(
                         Locale.ROOT,
-                        "restored %,d rows and %,d records of log %s%nrecovery point: %s; later"
-                                + " changes are lost",
+                        "restored %,d rows and %,d records of log %s%nrecovery point: %s; %s",
                         result.rowCount(),
                         result.recordCount(),
                         result.log(),
-                        Instant.ofEpochMilli(result.recoveryPointMs()));
+                        Instant.ofEpochMilli(result.recoveryPointMs()),
+                        later(result.replicas()));
+    }
+
+    private static String later(ReplicaTail.Result tail) {
+        List<String> lines = new ArrayList<>();
+        if (tail.used().isEmpty()) {
+            lines.add("later changes are lost");
+        } else {
+            lines.add(
+                    "added %d later records from %s"
+                            .formatted(tail.recordCount(), String.join(", ", tail.used())));
+            if (tail.movedCount() > 0) {
+                lines.add(
+                        "%d of them were written after the log had lost records, and are decided again"
+                                .formatted(tail.movedCount()));
+            }
+            lines.add(
+                    tail.losses().isEmpty()
+                            ? "no record is missing up to the end of these replicas"
+                            : "lost:");
+            tail.losses().forEach(loss -> lines.add("  " + loss));
+        }
+        tail.unused()
+                .forEach(one ->
+                        lines.add(
+                                "not restored: "
+                                        + one
+                                        + " is not recognized as a replica of this log"));
+        return String.join("\n", lines);
     }
 
     /** Formats the result of a successful verification. */

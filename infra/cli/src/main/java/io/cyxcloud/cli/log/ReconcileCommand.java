@@ -166,7 +166,7 @@ public final class ReconcileCommand implements Callable<Integer> {
         }
         if (!behind.isEmpty()) {
             throw new OperatorException(
-                    "the backup has records that %s lost, so nothing was changed. 'cyxcloud log recover' restores them, and loses the writes after the backup instead. --accept-loss discards them"
+                    "the backup has records that %s lost, so nothing was changed. To keep them, stop all servers and run 'cyxcloud log recover --damaged' with all disks, which combines the backup with the log. With separate brokers, 'cyxcloud log recover' restores only the backup. --accept-loss discards them"
                             .formatted(String.join(", ", behind)));
         }
     }

@@ -1,16 +1,17 @@
 package io.cyxcloud.cli.log;
 
-import io.cyxcloud.cli.dev.DevCluster;
-import io.cyxcloud.cli.dev.DevPorts;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.disk.DiskLabel;
 import io.cyxcloud.server.machine.disk.RosterFile;
+import io.cyxcloud.server.machine.log.ForeignReplicas;
+import io.cyxcloud.server.machine.peer.OwnAddress;
 import io.cyxcloud.server.machine.run.Machine;
 import io.cyxcloud.server.machine.run.MachineOptions;
 import io.cyxcloud.server.machine.run.Recovery;
@@ -37,12 +38,13 @@ import picocli.CommandLine.Spec;
         description = "Rebuild the log from the storage nodes after all brokers are lost.",
         footer = {
             "It needs only the nodes' disks, the key file and new, empty brokers, and prints the"
-                    + " recovery point. Stop all other roles first. For servers and dev, it"
-                    + " starts the brokers itself. If it is interrupted, start again with new brokers.",
+                    + " recovery point. Stop all other roles first. For servers, it"
+                    + " starts the brokers itself. If it is interrupted, run it again: with --damaged on"
+                    + " servers, and otherwise with new brokers.",
             "With --node, the nodes must not be able to reach the new brokers until it has finished.",
             "Examples:",
             "  cyxcloud log recover /mnt/d1 /mnt/d2 /mnt/d3 /mnt/d4",
-            "  cyxcloud log recover --data data",
+            "  cyxcloud log recover data/d*",
             "  cyxcloud log recover /mnt/node-* --key-file master.key --config operator.yaml"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -80,7 +82,7 @@ public final class RecoverCommand implements Callable<Integer> {
     @Option(
             names = "--damaged",
             description =
-                    "Set aside the log replicas of servers that report damage which they cannot repair.")
+                    "Set aside the log replicas of servers, and add their intact records to the backup's.")
     private boolean isDamaged;
 
     @Mixin private RestoreOptions restore;
@@ -93,8 +95,7 @@ public final class RecoverCommand implements Callable<Integer> {
             throw new OperatorException("--lost and --damaged apply only to the disks of servers");
         }
         if (directories.isEmpty() && nodes.isEmpty()) {
-            recoverDevCluster();
-            return 0;
+            throw new OperatorException("specify the disks, the nodes' directories or --node");
         }
         if (!directories.isEmpty() && !nodes.isEmpty()) {
             throw new OperatorException("specify either directories or --node, not both");
@@ -110,7 +111,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 nodes.isEmpty()
                         ? NodeBackup.ofDisks(config, directories, this::progress)
                         : NodeBackup.ofNodes(config, endpoints)) {
-            recover(kafka, backup, () -> {});
+            recover(kafka, backup, List::of);
         }
         progress("Next: delete repair.dataDir of each repair role, and start all roles.");
         return 0;
@@ -128,50 +129,33 @@ public final class RecoverCommand implements Callable<Integer> {
                                 disk.label().machine().equals(disks.getFirst().label().machine()))
                         .map(Disk::root)
                         .toList();
-        // The S3 port is never opened, but the roster keeps it.
-        int s3Port =
+        MachineEntry self =
                 RosterFile.read(disks.getFirst().rosterFile())
                         .machine(disks.getFirst().name().machine())
-                        .orElseThrow()
-                        .s3Port();
+                        .orElseThrow();
+        // The S3 port is never opened, but the roster keeps it.
         ConfigLoader settings =
-                broker.settings().setIfAbsent("gateway.port", String.valueOf(s3Port));
+                broker.settings().setIfAbsent("gateway.port", String.valueOf(self.s3Port()));
+        if (OwnAddress.isOwn(self.address())) { // the server may have been restricted to it
+            settings = settings.setIfAbsent("server.address", self.address());
+        }
         MachineOptions options = new MachineOptions(settings, own, "", "", false, System.getenv());
         try (Machine machine = Machine.open(options, this::progress, this::progress)) {
             Recovery recovery = new Recovery(disks, lost, isDamaged);
             machine.checkRecovery(recovery);
             CyxConfig config = withKeyFile(machine.operatorConfig()).load();
-            List<Path> shards = disks.stream().map(Disk::shards).toList();
-            try (NodeBackup backup = NodeBackup.ofDisks(config, shards, this::progress)) {
-                recover(config.kafka(), backup, () -> machine.startEmptyLog(recovery));
+            try (NodeBackup backup = NodeBackup.ofServers(config, disks, this::progress)) {
+                recover(
+                        config.kafka(),
+                        backup,
+                        () -> {
+                            machine.startEmptyLog(recovery);
+                            return ForeignReplicas.directories(disks, machine.roster());
+                        });
             }
+            machine.finishRecovery();
         }
-        progress(
-                "Next: delete state/ on the disks of the other machines, if there are any, and start"
-                        + " 'cyxcloud server'.");
-    }
-
-    private void recoverDevCluster() throws Exception {
-        Path data = broker.data();
-        DevPorts ports =
-                DevPorts.read(data)
-                        .orElseThrow(() ->
-                                new OperatorException(
-                                        data
-                                                + " is not a development cluster: specify the nodes'"
-                                                + " directories, --node or --data"));
-        ConfigLoader settings = broker.settings().set("dev.dataDir", data.toString(), "--data");
-        ports.keepIn(settings);
-        try (DevCluster cluster = DevCluster.prepare(settings, this::progress)) {
-            CyxConfig config = withKeyFile(cluster.operatorConfig()).load();
-            cluster.startBrokers();
-            try (NodeBackup backup =
-                    NodeBackup.ofDisks(config, List.of(cluster.nodesDirectory()), this::progress)) {
-                recover(config.kafka(), backup, () -> {});
-            }
-            cluster.discardState();
-        }
-        progress("Next: start the cluster with 'cyxcloud dev --data " + data + "'.");
+        progress("Next: start 'cyxcloud server' on every machine.");
     }
 
     private void recover(CyxConfig.Kafka kafka, NodeBackup backup, RestoreOptions.Brokers brokers)
@@ -189,7 +173,7 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         restore.restore(spec, kafka, backup, brokers);
         progress(
-                "The shards of later writes are deleted after placement.unplacedRetention. Until"
+                "The shards of lost writes are deleted after placement.unplacedRetention. Until"
                         + " then, 'cyxcloud salvage' can read them.");
     }
 

@@ -8,6 +8,8 @@ import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.tools.restore.LogRestore;
 import io.cyxcloud.tools.restore.RestorePlan;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,9 +31,9 @@ final class RestoreOptions {
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
-    /** Starts the brokers. */
+    /** Starts the brokers, and returns the directories of the replicas that they replace. */
     interface Brokers {
-        void start() throws IOException, InterruptedException;
+        List<Path> start() throws IOException, InterruptedException;
     }
 
     /** Verifies the source, then starts the brokers, restores, and prints the recovery point. */
@@ -41,8 +43,7 @@ final class RestoreOptions {
         try {
             LogRestore restore = new LogRestore(kafka, line -> LogReport.progress(spec, line));
             RestorePlan plan = restore.plan(source, parse(log), acceptLoss);
-            brokers.start();
-            result = restore.restore(source, plan);
+            result = restore.restore(source, plan, brokers.start());
         } catch (LogUnavailableException | KafkaException | IOException e) {
             throw new OperatorException("the restore failed: " + e.getMessage(), e);
         }

@@ -1,6 +1,5 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.cli.dev.DevPorts;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.run.LocalServer;
 import io.cyxcloud.server.pki.RootCredentials;
@@ -78,22 +77,13 @@ final class AwsOptions {
     }
 
     private S3Connection rootOf(BrokerOptions cluster) {
-        Optional<LocalServer> server = cluster.server();
-        return server.isPresent()
-                ? local(
-                        URI.create(server.get().info().endpoint()),
-                        keyIn(server.get().run().credentials()))
-                : local(
-                        URI.create("http://127.0.0.1:" + devCluster(cluster).gateway()),
-                        keyIn(cluster.data().resolve("credentials")));
-    }
-
-    private static DevPorts devCluster(BrokerOptions cluster) {
-        return DevPorts.read(cluster.data())
-                .orElseThrow(() ->
-                        new OperatorException(
-                                "no endpoint specified: set --endpoint or AWS_ENDPOINT_URL, or use"
-                                        + " --data for a local cluster"));
+        LocalServer server =
+                cluster.server()
+                        .orElseThrow(() ->
+                                new OperatorException(
+                                        "no endpoint specified: set --endpoint or AWS_ENDPOINT_URL, or use"
+                                                + " --data for a local cluster"));
+        return local(URI.create(server.info().endpoint()), keyIn(server.run().credentials()));
     }
 
     private static AwsCredentialsProvider keyIn(Path file) {

@@ -1,9 +1,5 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.cli.dev.DevDatabase;
-import io.cyxcloud.cli.dev.DevDirectory;
-import io.cyxcloud.cli.dev.DevPorts;
-import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
@@ -12,6 +8,7 @@ import io.cyxcloud.server.context.LogHistory;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.disk.DiskLabel;
 import io.cyxcloud.server.machine.run.LocalServer;
+import io.cyxcloud.server.machine.run.MachineOptions;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -31,8 +28,7 @@ public final class BrokerOptions {
             names = "--data",
             paramLabel = "DIR",
             description =
-                    "A disk of a server, or the data directory of a dev cluster. Default: the server"
-                            + " that runs on this machine, or the dev cluster in ./data.")
+                    "A disk of a server, or the parent of its disks. Default: the server in ./data, or the only one on this machine.")
     private @Nullable Path data;
 
     @Mixin private ConfigOptions config = new ConfigOptions();
@@ -90,21 +86,21 @@ public final class BrokerOptions {
         return data != null || hasOverrides();
     }
 
-    /** Returns the dev cluster's directory, which may not exist. */
+    /** Returns the given or default directory, which may not exist. */
     public Path data() {
         return data == null ? Path.of("data") : data;
     }
 
     /**
-     * Returns the server on this machine that the options select. Without options, a running dev
-     * cluster in {@code ./data} comes first.
+     * Returns the server on this machine that the options select. Without options, the one in
+     * {@code ./data} comes first.
      *
      * @throws OperatorException if several servers run, or the server of the given disk does not
      */
     public Optional<LocalServer> server() {
         if (data != null) {
             Optional<LocalServer> server = LocalServer.ofDisk(System.getenv(), data);
-            if (server.isEmpty() && DiskLabel.existsIn(data)) {
+            if (server.isEmpty() && hasDisks()) {
                 throw new OperatorException(
                         ("no server of this user runs on %s. Start 'cyxcloud server', or run this"
                                         + " command as the server's user")
@@ -117,9 +113,17 @@ public final class BrokerOptions {
                 bootstrap != null
                         || given.isSet("kafka.bootstrapServers")
                         || given.isSet("tls.certificate");
-        return namesCluster || DevDirectory.isInUse(data())
+        return namesCluster
                 ? Optional.empty()
-                : LocalServer.only(System.getenv());
+                : LocalServer.ofDisk(System.getenv(), data())
+                        .or(() -> LocalServer.only(System.getenv()));
+    }
+
+    /** Returns whether {@code --data} is a disk, or the directory of {@code cyxcloud dev}. */
+    public boolean hasDisks() {
+        return data != null
+                && (DiskLabel.existsIn(data)
+                        || DiskLabel.existsIn(MachineOptions.disksIn(data, 1).getFirst()));
     }
 
     /** Loads the configuration without contacting the cluster. */
@@ -155,33 +159,10 @@ public final class BrokerOptions {
 
     private ConfigLoader loader(PeerRole role) {
         ConfigLoader loader = config.loader();
-        Optional<LocalServer> server = server();
-        if (server.isPresent()) {
-            server.get().configure(loader, role);
-        } else {
-            DevPorts.read(data()).ifPresent(ports -> preset(loader, ports, role));
-        }
+        server().ifPresent(server -> server.configure(loader, role));
         if (bootstrap != null) {
             loader.set("kafka.bootstrapServers", bootstrap, "--bootstrap");
         }
         return loader;
-    }
-
-    private void preset(ConfigLoader loader, DevPorts ports, PeerRole role) {
-        TlsFiles certificate =
-                role == PeerRole.GATEWAY
-                        ? DevDirectory.gateway(data())
-                        : DevDirectory.operator(data());
-        if (!ports.brokers().isEmpty()) {
-            loader.setIfAbsent("kafka.bootstrapServers", ports.bootstrapServers());
-        }
-        loader.setIfAbsent("kafka.topicPrefix", DevDirectory.topicPrefix(data()))
-                .setIfAbsent("ingest.keyFile", DevDirectory.keyFile(data()).toString())
-                .setIfAbsent("gateway.credentials", data().resolve("credentials").toString())
-                .setIfAbsent("placement.query", ports.queryServers())
-                .setIfAbsent("projection.jdbcUrl", DevDatabase.jdbcUrl(ports.database()))
-                .setIfAbsent("tls.certificate", certificate.certificate().toString())
-                .setIfAbsent("tls.key", certificate.key().toString())
-                .setIfAbsent("tls.authority", certificate.authority().toString());
     }
 }

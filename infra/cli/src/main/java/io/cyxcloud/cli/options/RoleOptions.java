@@ -2,7 +2,6 @@ package io.cyxcloud.cli.options;
 
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.process.ChildProcess;
 import io.cyxcloud.server.process.LogSetup;
 import io.cyxcloud.server.process.ShutdownSignal;
 import java.nio.file.Path;
@@ -23,9 +22,6 @@ public final class RoleOptions {
 
     @Mixin private ConfigOptions config = new ConfigOptions();
 
-    @Option(names = "--child", hidden = true, description = "Exit when standard input is closed.")
-    private boolean child;
-
     @Option(
             names = "--log-file",
             paramLabel = "FILE",
@@ -40,7 +36,7 @@ public final class RoleOptions {
             LogSetup.toFile(logFile);
         }
         CyxConfig loaded = config.loader().load();
-        ShutdownSignal stop = ShutdownSignal.install(child);
+        ShutdownSignal stop = ShutdownSignal.install();
         AutoCloseable role;
         try {
             role = start.start(loaded, stop::fail);
@@ -52,9 +48,6 @@ public final class RoleOptions {
             throw e;
         }
         try (role) {
-            if (child) {
-                System.out.println(ChildProcess.STARTED);
-            }
             stop.await();
         }
         String failure = stop.failure();

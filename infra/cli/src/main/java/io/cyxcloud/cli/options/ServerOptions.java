@@ -22,7 +22,7 @@ public final class ServerOptions {
         return BrokerOptions.of(data).server();
     }
 
-    /** Returns the directory that holds the files if there is no server, as for a dev cluster. */
+    /** Returns the directory that holds the files if there is no server. */
     public Path data() {
         return BrokerOptions.of(data).data();
     }

@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
                     + " ingest.inlineSizeMax that were not yet packed are recovered from the"
                     + " log's backup on the same disks.",
             "Examples:",
-            "  cyxcloud salvage data/nodes --to restored",
+            "  cyxcloud salvage data/d* --to restored",
             "  cyxcloud salvage /mnt/node-* --key-file master.key --to s3:// --endpoint URL",
             "Exit code: 0 if every object found was recovered, 1 otherwise."
         })

@@ -1,67 +1,50 @@
 package io.cyxcloud.cli.roles;
 
-import io.cyxcloud.cli.dev.DevCluster;
 import io.cyxcloud.cli.options.ConfigOptions;
+import io.cyxcloud.placement.projection.LocalPostgres;
 import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.PortBlock;
+import io.cyxcloud.server.machine.disk.DiskLabel;
+import io.cyxcloud.server.machine.run.LocalServer;
+import io.cyxcloud.server.machine.run.MachineOptions;
 import io.cyxcloud.server.process.LogSetup;
-import io.cyxcloud.server.process.ShutdownSignal;
+import io.cyxcloud.server.process.ProcessProgress;
+import io.cyxcloud.server.process.StartupWatch;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Runs a complete cluster on this machine until Ctrl-C. */
-@Command(name = "dev", description = "Run a complete cluster on this machine.")
+/** A preset of {@link ServerCommand} for a developer's machine. */
+@Command(
+        name = "dev",
+        description = "Run a server on 127.0.0.1, with its disks under ./data.",
+        footer = "It is short for 'cyxcloud server --address 127.0.0.1 data/d1 ... data/d14'.")
 public final class DevCommand implements Callable<Integer> {
+    /** The fewest disks for RS(10,4). */
+    private static final int DISKS_DEFAULT = 14;
+
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "Directory for all cluster data. Default: data.")
-    private @Nullable Path data;
+            description = "Parent directory of the disks. Default: data.")
+    private Path data = Path.of("data");
 
     @Option(
-            names = "--port",
-            paramLabel = "PORT",
-            description = "Port of the S3 gateway on 127.0.0.1. Default: 9000.")
+            names = "--disks",
+            paramLabel = "N",
+            description = "Number of disks. Default: as many as before, or 14.")
+    private @Nullable Integer diskCount;
+
+    @Option(names = "--port", paramLabel = "PORT", description = "S3 port. Default: 9000.")
     private @Nullable String port;
-
-    @Option(names = "--processes", description = "Run each role in a separate process.")
-    private boolean processes;
-
-    @Option(
-            names = "--nodes",
-            paramLabel = "N",
-            description =
-                    "Number of storage nodes, spread over four datacenters: 1 to 200."
-                            + " Can only be increased once there is data. Default: 14.")
-    private @Nullable String nodes;
-
-    @Option(
-            names = "--brokers",
-            paramLabel = "N",
-            description =
-                    "Number of Kafka brokers, one process each. Cannot be changed after the first"
-                            + " start. Default: 1.")
-    private @Nullable String brokers;
-
-    @Option(
-            names = "--placements",
-            paramLabel = "N",
-            description =
-                    "Number of metadata instances. If more than one, each runs in a separate"
-                            + " process. Default: 1.")
-    private @Nullable String placements;
-
-    @Option(
-            names = "--gateways",
-            paramLabel = "N",
-            description =
-                    "Number of gateways. If more than one, each runs in a separate process."
-                            + " Default: 1.")
-    private @Nullable String gateways;
 
     @Option(
             names = "--projection",
@@ -70,114 +53,76 @@ public final class DevCommand implements Callable<Integer> {
                             + " installed PostgreSQL unless projection.jdbcUrl is set.")
     private boolean projection;
 
-    @Option(
-            names = "--no-restart",
-            description = "Do not restart processes that exit unexpectedly.")
-    private boolean noRestart;
-
     @Mixin private ConfigOptions config = new ConfigOptions();
 
     @Override
     public Integer call() throws Exception {
-        long startNs = System.nanoTime();
-        ConfigLoader loader = settings();
-        CyxConfig loaded = loader.load();
-        CyxConfig.Dev dev = loaded.dev();
-        LogSetup.toFile(dev.dataDir().resolve("logs").resolve("dev.log"));
-        ShutdownSignal stop = ShutdownSignal.install(false);
-        try (DevCluster cluster = DevCluster.prepare(loader, DevCommand::print)) {
-            printBanner(
-                    cluster, dev, loaded.gateway().tlsCertificate().isEmpty() ? "http" : "https");
-            try {
-                cluster.start();
-            } catch (Exception e) {
-                stop.startupFinished();
-                if (!stop.isRequested()) {
-                    throw e;
-                }
-            }
-            if (!stop.isRequested()) {
-                print("Ready in %.1f s. Ctrl-C stops it.".formatted(seconds(startNs)));
-            }
-            stop.await();
-            print("Stopping...");
-        }
-        return 0;
-    }
-
-    private ConfigLoader settings() {
-        ConfigLoader loader = config.loader();
-        if (data != null) {
-            loader.set("dev.dataDir", data.toString(), "--data");
-        }
+        LogSetup.toConsole();
+        ConfigLoader settings = config.loader().setIfAbsent("server.address", "127.0.0.1");
         if (port != null) {
-            loader.set("gateway.port", port, "--port");
+            settings.set("gateway.port", port, "--port");
         }
-        if (nodes != null) {
-            loader.set("dev.nodes", nodes, "--nodes");
+        List<Path> disks = disks();
+        if (!projection || !settings.load().projection().jdbcUrl().isEmpty()) {
+            return ServerCommand.serve(MachineOptions.of(settings, disks));
         }
-        if (brokers != null) {
-            loader.set("dev.brokers", brokers, "--brokers");
+        int databasePort = MachineOptions.freePort();
+        try (LocalPostgres database = startDatabase(databasePort)) {
+            new StartupWatch(settings.load().kafka().waitMax(), System.out::println)
+                    .await(() -> pending(database));
+            System.out.printf(
+                    "PostgreSQL tables: psql -h 127.0.0.1 -p %s -U postgres%n", databasePort);
+            settings.set("projection.jdbcUrl", LocalPostgres.jdbcUrl(databasePort), "--projection");
+            return ServerCommand.serve(MachineOptions.of(settings, disks));
         }
-        if (placements != null) {
-            loader.set("dev.placements", placements, "--placements");
-        }
-        if (gateways != null) {
-            loader.set("dev.gateways", gateways, "--gateways");
-        }
-        if (processes) {
-            loader.set("dev.processes", "true", "--processes");
-        }
-        if (projection) {
-            loader.set("dev.projection", "true", "--projection");
-        }
-        if (noRestart) {
-            loader.set("dev.restart", "false", "--no-restart");
-        }
-        return loader;
     }
 
-    private static void printBanner(DevCluster cluster, CyxConfig.Dev dev, String scheme) {
-        String endpoint = scheme + "://127.0.0.1:" + cluster.ports().gateway();
-        print(
-                "CyxCloud: %d storage nodes in %d datacenters, data in %s"
-                        .formatted(
-                                dev.nodes(),
-                                Math.min(dev.nodes(), dev.datacenters()),
-                                dev.dataDir()));
-        for (int port : cluster.ports().gateways()) {
-            print("  endpoint    " + scheme + "://127.0.0.1:" + port);
+    private List<Path> disks() {
+        if (Files.exists(data.resolve("dev.yaml"))) {
+            throw new OperatorException(
+                    data
+                            + " was written by an earlier 'cyxcloud dev'. Run that version, or use another --data. No data was changed");
         }
-        if (dev.console()) {
-            print("  console     " + scheme + "://127.0.0.1:" + cluster.ports().console());
+        if (DiskLabel.existsIn(data)) {
+            throw new OperatorException(data + " is a disk. Run 'cyxcloud server' on it");
         }
-        if (dev.projection()) {
-            print("  tables      " + cluster.tables());
+        if (LocalServer.ofDisk(System.getenv(), data).isPresent()) {
+            throw new OperatorException(data + " is in use by a running server");
         }
-        if (!cluster.isFresh()) {
-            print("  credentials in " + cluster.credentialsFile());
-            return;
+        List<Path> possible = MachineOptions.disksIn(data, PortBlock.DISKS_MAX);
+        int before = possible.stream().map(Files::exists).toList().lastIndexOf(true) + 1;
+        int count = diskCount != null ? diskCount : before > 0 ? before : DISKS_DEFAULT;
+        if (count < before) {
+            throw new OperatorException("--disks: %s already has %d".formatted(data, before));
         }
-        String dataOption = dev.dataDir().equals(Path.of("data")) ? "" : " --data " + dev.dataDir();
-        print("  access key  " + cluster.credentials().accessKey());
-        print("  secret key  " + cluster.credentials().secret());
-        print("  (kept in " + cluster.credentialsFile() + ")");
-        print("Try, in another terminal:");
-        print(
-                "  AWS_SHARED_CREDENTIALS_FILE=%s AWS_REGION=us-east-1 aws --endpoint-url %s s3 mb s3://first"
-                        .formatted(cluster.credentialsFile(), endpoint));
-        print("  ./cyxcloud events --follow" + dataOption);
-        print(
-                "  AWS_SHARED_CREDENTIALS_FILE=%s ./cyxcloud bench s3 --endpoint %s --size 4MiB --concurrency 8 --seconds 10"
-                        .formatted(cluster.credentialsFile(), endpoint));
+        return MachineOptions.disksIn(data, count);
     }
 
-    private static void print(String line) {
-        System.out.println(line);
-        System.out.flush();
+    private LocalPostgres startDatabase(int databasePort) {
+        try {
+            return LocalPostgres.start(data.resolve("postgres"), databasePort);
+        } catch (IOException e) {
+            throw new OperatorException(
+                    e.getMessage() + " To use an existing database, set projection.jdbcUrl.", e);
+        }
     }
 
-    private static double seconds(long sinceNs) {
-        return (System.nanoTime() - sinceNs) / 1e9;
+    private Optional<String> pending(LocalPostgres database) {
+        try {
+            return database.isReady()
+                    ? Optional.empty()
+                    : Optional.of(
+                            database.processes()
+                                    .map(ProcessProgress::describe)
+                                    .distinct()
+                                    .reduce(
+                                            "PostgreSQL is starting",
+                                            (text, work) -> text + ", " + work));
+        } catch (IOException e) {
+            throw new OperatorException(
+                    "%s If another PostgreSQL version created %s, delete it; the tables are rebuilt from the log."
+                            .formatted(e.getMessage(), data.resolve("postgres")),
+                    e);
+        }
     }
 }

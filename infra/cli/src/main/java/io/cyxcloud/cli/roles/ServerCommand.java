@@ -5,6 +5,7 @@ import io.cyxcloud.cli.status.StatusCommand;
 import io.cyxcloud.ingest.warmup.KernelWarmup;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.run.Machine;
 import io.cyxcloud.server.machine.run.MachineOptions;
 import io.cyxcloud.server.machine.run.ServerEnvironment;
@@ -13,6 +14,7 @@ import io.cyxcloud.server.process.IdleMemory;
 import io.cyxcloud.server.process.LogSetup;
 import io.cyxcloud.server.process.ShutdownSignal;
 import io.cyxcloud.server.status.ClusterStatusReader;
+import io.cyxcloud.tools.reconcile.BackupLead;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -102,16 +104,28 @@ public final class ServerCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         LogSetup.toConsole();
-        MachineOptions options =
+        return serve(
                 new MachineOptions(
                         settings(),
                         directories,
                         join == null ? ServerEnvironment.joinToken(System.getenv()) : join,
                         resume,
                         acceptsLoss,
-                        System.getenv());
-        ShutdownSignal stop = ShutdownSignal.install(false);
+                        System.getenv()));
+    }
+
+    /** Runs a machine until the process is asked to stop, and returns the exit code. */
+    static int serve(MachineOptions options) throws Exception {
+        ShutdownSignal stop = ShutdownSignal.install();
         try (Machine machine = Machine.open(options, ServerCommand::print, stop::fail)) {
+            List<Disk> survivors = machine.survivorsOfLoss();
+            if (!survivors.isEmpty()) {
+                BackupLead.requireNone(
+                        machine.operatorConfig().load(),
+                        survivors,
+                        options.resume(),
+                        ServerCommand::print);
+            }
             try {
                 run(machine, stop);
             } finally {

@@ -1,4 +1,4 @@
-/** Commands that run a role or a development cluster. */
+/** Commands that run a role or a server. */
 @NullMarked
 package io.cyxcloud.cli.roles;
 

@@ -1,6 +1,5 @@
 package io.cyxcloud.cli.setup;
 
-import io.cyxcloud.cli.dev.DevPorts;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.events.topic.TopicPrefix;
@@ -114,10 +113,6 @@ final class AnalystCommand implements Callable<Integer> {
         return authority
                 .server()
                 .map(server -> server.info().console())
-                .or(() ->
-                        DevPorts.read(broker.data())
-                                .filter(_ -> dir == null)
-                                .map(ports -> "http://127.0.0.1:" + ports.console()))
                 .orElseGet(() -> "http://CONSOLE_HOST:" + broker.load("pki").console().port());
     }
 

@@ -1,6 +1,5 @@
 package io.cyxcloud.cli.setup;
 
-import io.cyxcloud.cli.dev.DevDirectory;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.ingest.error.IngestException;
@@ -13,6 +12,7 @@ import io.cyxcloud.server.admin.keys.KeyAccess;
 import io.cyxcloud.server.admin.keys.KeyApi;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.run.LocalServer;
+import io.cyxcloud.server.pki.SecretsDirectory;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -67,7 +67,8 @@ abstract class KeyFileOptions {
         @Override
         KeyAccess ofCluster() {
             return KeyAccess.of(
-                    server.find().map(LocalServer::run), DevDirectory.keyFile(server.data()));
+                    server.find().map(LocalServer::run),
+                    new SecretsDirectory(server.data()).keyFile());
         }
     }
 
@@ -85,7 +86,7 @@ abstract class KeyFileOptions {
         KeyAccess ofCluster() {
             return KeyAccess.of(
                     admin.cluster().server().map(LocalServer::run),
-                    DevDirectory.keyFile(admin.cluster().data()));
+                    new SecretsDirectory(admin.cluster().data()).keyFile());
         }
 
         boolean usesApi() {

@@ -7,12 +7,14 @@ import io.cyxcloud.server.admin.api.AdminClient;
 import io.cyxcloud.server.admin.api.None;
 import io.cyxcloud.server.admin.cluster.ClusterApi;
 import io.cyxcloud.server.admin.cluster.ClusterRoutes;
+import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.run.LocalServer;
 import io.cyxcloud.server.machine.run.Machine;
 import io.cyxcloud.server.status.ClusterStatusReader;
 import io.cyxcloud.server.status.StatusJson;
 import io.cyxcloud.server.status.StatusReport;
+import io.cyxcloud.server.status.StatusSource;
 import io.cyxcloud.server.status.core.HealthVerdict;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -21,6 +23,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -43,8 +49,13 @@ import picocli.CommandLine.Spec;
 public final class StatusCommand implements Callable<Integer> {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
-    /** Exceeds {@link ClusterStatusReader#RESPONSE_TIME}, and leaves a second to start the JVM. */
-    private static final Duration SERVER_TIMEOUT = Duration.ofMillis(3_800);
+    /** With {@link #TRANSFER_TIME} and the JVM's exit, this makes 5 s from the launch. */
+    private static final long WAIT_END_MS = 3_700;
+
+    /** With less, a busy but healthy server would report that it knows nothing. */
+    private static final long WAIT_MS_MIN = 1_500;
+
+    private static final Duration TRANSFER_TIME = Duration.ofSeconds(1);
 
     private static final String CLEAR = "\033[H\033[2J";
 
@@ -54,22 +65,28 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--watch", description = "Refresh every two seconds until Ctrl-C.")
     private boolean watch;
 
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description =
+                    "Time limit if no server on this machine provides the status. Default: 15 with an endpoint, otherwise 30.")
+    private @Nullable Integer timeoutSeconds;
+
     @Mixin private AdminOptions options = new AdminOptions();
 
     @Spec private CommandSpec spec;
 
-    private @Nullable AdminClient client;
+    private @Nullable StatusSource<Output> api;
+
+    /** Unix ms; 0 if it is unknown, or after the first request. */
+    private long launchedMs = Long.getLong("cyxcloud.launchedUs", 0) / 1_000;
 
     /** Responds to this command on a server's machine, until the result is closed. */
     public static AutoCloseable serve(Machine machine) {
         try {
             return StatusSocket.serve(
                     machine.runDirectory().statusSocket(),
-                    json ->
-                            output(
-                                    ClusterRoutes.report(
-                                            machine.status(ClusterStatusReader.RESPONSE_TIME)),
-                                    json));
+                    (json, wait) -> output(ClusterRoutes.report(machine.status(wait)), json));
         } catch (IOException e) {
             LoggerFactory.getLogger(StatusCommand.class)
                     .info("'cyxcloud status' will connect to the brokers itself: {}", e.toString());
@@ -82,7 +99,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    public Integer call() throws Exception {
         try {
             while (true) {
                 Output status = read();
@@ -93,29 +110,71 @@ public final class StatusCommand implements Callable<Integer> {
                 Thread.sleep(POLL_INTERVAL);
             }
         } finally {
-            if (client != null) {
-                client.close();
-                client = null;
+            if (api != null) {
+                api.close();
+                api = null;
             }
         }
     }
 
-    private Output read() throws IOException, InterruptedException {
+    private Output read() throws Exception {
         try {
             Optional<Output> served = requestFromServer();
-            if (served.isPresent()) {
-                return served.get();
-            }
-            if (client == null) {
-                client = options.open("status");
-            }
-            return output(client.call(ClusterApi.STATUS_REPORT, None.VALUE), json);
-        } catch (OperatorException | LogUnavailableException e) {
+            return served.isPresent() ? served.get() : requestFromApi();
+        } catch (OperatorException | LogUnavailableException | IOException e) {
             HealthVerdict verdict = HealthVerdict.unreachable(String.valueOf(e.getMessage()));
             return new Output(
                     verdict.state().exitStatus(),
                     json ? StatusJson.of(verdict) + "\n" : StatusReport.text(verdict));
         }
+    }
+
+    private Output requestFromApi() throws Exception {
+        boolean isRemote = options.remote().isPresent();
+        if (!isRemote) {
+            requireCluster();
+        }
+        if (api == null) {
+            api = new StatusSource<>(Duration.ZERO, this::connect);
+        }
+        int seconds = timeoutSeconds != null ? timeoutSeconds : isRemote ? 15 : 30;
+        try {
+            return api.start().get(seconds, TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            throw new OperatorException("the cluster did not respond within " + seconds + " s", e);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof Exception cause ? cause : e;
+        }
+    }
+
+    private void requireCluster() {
+        ConfigLoader settings = options.cluster().loader("status");
+        if (Stream.of("kafka.bootstrapServers", "kafka.properties", "tls.certificate")
+                        .noneMatch(settings::isSet)
+                && !Files.exists(settings.load().tls().certificate())) {
+            throw new OperatorException(
+                    "no server of this user is running%s. Start 'cyxcloud server', or select a cluster with --endpoint or --config"
+                            .formatted(
+                                    options.cluster().isGiven()
+                                            ? " on " + options.cluster().data()
+                                            : ""));
+        }
+    }
+
+    private StatusSource.Connection<Output> connect() throws InterruptedException {
+        AdminClient client = options.open("status");
+        return new StatusSource.Connection<>(
+                () -> output(client.call(ClusterApi.STATUS_REPORT, None.VALUE), json),
+                client::close);
+    }
+
+    /** Returns how long the server may wait, once the command has taken some time to start. */
+    static Duration serverWait(long elapsedMs) {
+        return Duration.ofMillis(
+                Math.clamp(
+                        WAIT_END_MS - elapsedMs,
+                        WAIT_MS_MIN,
+                        ClusterStatusReader.RESPONSE_TIME.toMillis()));
     }
 
     private Optional<Output> requestFromServer() {
@@ -130,7 +189,10 @@ public final class StatusCommand implements Callable<Integer> {
         if (!Files.exists(socket)) {
             return Optional.empty();
         }
-        Optional<Output> output = StatusSocket.request(socket, json, SERVER_TIMEOUT);
+        Duration wait = serverWait(launchedMs == 0 ? 0 : System.currentTimeMillis() - launchedMs);
+        launchedMs = 0;
+        Optional<Output> output =
+                StatusSocket.request(socket, json, wait, wait.plus(TRANSFER_TIME));
         if (output.isEmpty()) {
             throw new OperatorException(
                     "machine %s (process %d) does not respond: it is paused, overloaded or stopping"

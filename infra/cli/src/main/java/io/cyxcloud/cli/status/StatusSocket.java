@@ -9,6 +9,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -24,8 +25,9 @@ import org.slf4j.LoggerFactory;
  * Lets {@code cyxcloud status} get its output from a running server, which has the Kafka and query
  * clients loaded already (D271). Only the permissions of the socket's directory restrict access.
  *
- * <p>The client sends one byte that selects JSON. The response is the exit code and the output's
- * length, 4 bytes each, and the output. Each request has its own thread. Thread-safe.
+ * <p>The client sends one byte that selects JSON, and 4 bytes with the milliseconds that the server
+ * may wait. The response is the exit code and the output's length, 4 bytes each, and the output.
+ * Each request has its own thread. Thread-safe.
  */
 final class StatusSocket implements AutoCloseable {
     private static final int REQUESTS_MAX = 32;
@@ -37,7 +39,7 @@ final class StatusSocket implements AutoCloseable {
 
     /** Reads and formats the current status. */
     interface Source {
-        Output read(boolean json) throws IOException, InterruptedException;
+        Output read(boolean json, Duration wait) throws IOException, InterruptedException;
     }
 
     private final Path path;
@@ -64,12 +66,17 @@ final class StatusSocket implements AutoCloseable {
     }
 
     /** Returns the server's response, or empty if it gives none in time. */
-    static Optional<Output> request(Path path, boolean json, Duration timeout) {
+    static Optional<Output> request(Path path, boolean json, Duration wait, Duration timeout) {
         try (SocketChannel server = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             CompletableFuture<Boolean> responded = SocketDeadlines.closeAfter(server, timeout);
             server.connect(UnixDomainSocketAddress.of(path));
             DataInputStream in = new DataInputStream(Channels.newInputStream(server));
-            Channels.newOutputStream(server).write(json ? 1 : 0);
+            Channels.newOutputStream(server)
+                    .write(
+                            ByteBuffer.allocate(5)
+                                    .put((byte) (json ? 1 : 0))
+                                    .putInt((int) wait.toMillis())
+                                    .array());
             int exitStatus = in.readInt();
             int size = in.readInt();
             if (size < 0 || size > OUTPUT_BYTES_MAX) {
@@ -116,8 +123,8 @@ final class StatusSocket implements AutoCloseable {
             throws IOException, InterruptedException {
         DataOutputStream out =
                 new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(client)));
-        Output output =
-                source.read(new DataInputStream(Channels.newInputStream(client)).readBoolean());
+        DataInputStream in = new DataInputStream(Channels.newInputStream(client));
+        Output output = source.read(in.readBoolean(), Duration.ofMillis(in.readInt()));
         byte[] text = output.text().getBytes(UTF_8);
         out.writeInt(output.exitStatus());
         out.writeInt(text.length);

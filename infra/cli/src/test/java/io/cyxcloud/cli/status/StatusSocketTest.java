@@ -17,23 +17,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 class StatusSocketTest {
     private static final Duration PATIENT = Duration.ofMinutes(1);
+    private static final Duration WAIT = Duration.ofSeconds(2);
 
     @Test
     void servesRequestsAfterAFailedOne(@TempDir Path directory) throws IOException {
         Path path = directory.resolve("s");
         Output large = new Output(1, "µ".repeat(1 << 19));
         StatusSocket.Source source =
-                json -> {
+                (json, _) -> {
                     if (json) {
                         throw new OperatorException("no broker responds");
                     }
                     return large;
                 };
         try (var _ = StatusSocket.serve(path, source)) {
-            assertThat(StatusSocket.request(path, true, PATIENT)).isEmpty();
-            assertThat(StatusSocket.request(path, false, PATIENT)).contains(large);
+            assertThat(StatusSocket.request(path, true, WAIT, PATIENT)).isEmpty();
+            assertThat(StatusSocket.request(path, false, WAIT, PATIENT)).contains(large);
         }
-        assertThat(StatusSocket.request(path, false, PATIENT)).isEmpty();
+        assertThat(StatusSocket.request(path, false, WAIT, PATIENT)).isEmpty();
     }
 
     @Test
@@ -41,15 +42,16 @@ class StatusSocketTest {
         Path path = directory.resolve("s");
         CountDownLatch both = new CountDownLatch(2);
         StatusSocket.Source source =
-                _ -> {
+                (_, _) -> {
                     both.countDown();
                     both.await();
                     return new Output(0, "");
                 };
         try (var _ = StatusSocket.serve(path, source)) {
             var other =
-                    CompletableFuture.supplyAsync(() -> StatusSocket.request(path, true, PATIENT));
-            assertThat(StatusSocket.request(path, true, PATIENT)).isPresent();
+                    CompletableFuture.supplyAsync(
+                            () -> StatusSocket.request(path, true, WAIT, PATIENT));
+            assertThat(StatusSocket.request(path, true, WAIT, PATIENT)).isPresent();
             assertThat(other.join()).isPresent();
         }
     }
@@ -59,13 +61,13 @@ class StatusSocketTest {
         Path path = directory.resolve("s");
         try (var paused = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             paused.bind(UnixDomainSocketAddress.of(path));
-            assertThat(StatusSocket.request(path, true, Duration.ofMillis(10))).isEmpty();
+            assertThat(StatusSocket.request(path, true, WAIT, Duration.ofMillis(10))).isEmpty();
         }
-        assertThat(StatusSocket.request(path, true, PATIENT)).isEmpty();
+        assertThat(StatusSocket.request(path, true, WAIT, PATIENT)).isEmpty();
 
-        try (var _ = StatusSocket.serve(path, json -> new Output(0, "json: " + json))) {
-            assertThat(StatusSocket.request(path, true, PATIENT))
-                    .contains(new Output(0, "json: true"));
+        try (var _ = StatusSocket.serve(path, (json, wait) -> new Output(0, json + " " + wait))) {
+            assertThat(StatusSocket.request(path, true, WAIT, PATIENT))
+                    .contains(new Output(0, "true PT2S"));
         }
     }
 }

@@ -11,9 +11,9 @@ import io.cyxcloud.server.admin.api.AdminException;
 import io.cyxcloud.server.admin.api.None;
 import io.cyxcloud.server.admin.identity.PolicyApi;
 import io.cyxcloud.server.admin.identity.UserApi;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestCluster;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -32,9 +32,9 @@ class IdentityApiIT {
     private static final String SECRET = "a/chosen+secret";
     private static final PolicyApi.Holder USERS = PolicyApi.of(EntityKind.USER);
 
-    private final TestCluster cluster;
+    private final MachineCluster cluster;
 
-    IdentityApiIT(TestCluster cluster) {
+    IdentityApiIT(MachineCluster cluster) {
         this.cluster = cluster;
     }
 
@@ -76,9 +76,7 @@ class IdentityApiIT {
                             root.call(
                                     UserApi.CREATE_KEY,
                                     new UserApi.NewKey(
-                                            "api-reader",
-                                            cluster.roles().credentials().accessKey(),
-                                            SECRET)));
+                                            "api-reader", cluster.root().accessKey(), SECRET)));
             assertStatus(
                     400,
                     () ->
@@ -156,13 +154,12 @@ class IdentityApiIT {
     }
 
     private AdminClient root() throws InterruptedException {
-        return connect(
-                cluster.roles().credentials().accessKey(), cluster.roles().credentials().secret());
+        return connect(cluster.root().accessKey(), cluster.root().secret());
     }
 
     private AdminClient connect(String accessKey, String secret) throws InterruptedException {
         return HttpAdminClient.connect(
-                URI.create("http://127.0.0.1:" + cluster.roles().ports().console()),
+                cluster.console(),
                 () ->
                         new RequestSigner(
                                 accessKey, secret, null, "us-east-1", HttpAdminClient.SERVICE));

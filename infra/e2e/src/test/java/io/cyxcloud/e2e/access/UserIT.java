@@ -294,10 +294,11 @@ class UserIT {
     private static Run run(Stream<String> arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        CommandLine line = CyxCloud.commandLine();
+        String[] all = arguments.toArray(String[]::new);
+        CommandLine line = CyxCloud.commandLineFor(all);
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(err, true));
-        int code = line.execute(arguments.toArray(String[]::new));
+        int code = line.execute(all);
         return new Run(code, out.toString(), err.toString());
     }
 

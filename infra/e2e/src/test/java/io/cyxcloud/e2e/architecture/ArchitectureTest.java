@@ -209,9 +209,8 @@ class ArchitectureTest {
     /** Code that must survive a power cut writes through {@code DurableFiles}. */
     @Test
     void onlyListedClassesWriteFilesDirectly() {
-        // pid, role and metrics files are written at every start; documents can be generated again
-        String disposable =
-                "ChildProcess|DevCluster|ProcessMonitor|ManualCommand|SimulateCommand|MigrationReport";
+        // metrics files are written at every start; documents can be generated again
+        String disposable = "ProcessMonitor|ManualCommand|SimulateCommand|MigrationReport";
         String syncedAfterwards = "Salvage|ReconcileCommand";
         String writes = "write|writeString|move|copy|newOutputStream|newBufferedWriter";
         noClasses()

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,12 +42,12 @@ final class FullCluster {
     }
 
     /** Runs an operator's command, and returns its output whatever its exit status. */
-    static String run(Path data, String... arguments) {
+    static String run(TestCluster cluster, String... arguments) {
         StringWriter output = new StringWriter();
         var _ =
                 Commands.run(
                         output,
-                        Stream.concat(Stream.of(arguments), Stream.of("--data", data.toString()))
+                        Stream.concat(Stream.of(arguments), Stream.of(cluster.option()))
                                 .toArray(String[]::new));
         return output.toString();
     }

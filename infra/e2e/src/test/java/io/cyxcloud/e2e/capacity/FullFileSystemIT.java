@@ -11,8 +11,9 @@ import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.shardstore.engine.log.SpaceReserve;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
+import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
@@ -31,8 +32,8 @@ import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.ObjectLockLegalHoldStatus;
 
 /**
- * A whole development cluster on one small file system, which fills up with objects, then nearly
- * with a foreign file, then completely. Needs root, to mount a tmpfs.
+ * A whole cluster on one small file system, which fills up with objects, then nearly with a foreign
+ * file, then completely. Needs root, to mount a tmpfs.
  */
 @Tag("faults")
 @Tag("long")
@@ -42,26 +43,27 @@ final class FullFileSystemIT {
     private static final int MIB = 1 << 20;
 
     @Test
-    void theClusterServesReadsAndDeletesAndRecovers(@TempDir Path mount) throws Exception {
+    void theClusterServesReadsAndDeletesAndRecovers(@TempDir Path directory) throws Exception {
+        Path mount = Files.createDirectory(directory.resolve("data"));
         execute("mount", "-t", "tmpfs", "-o", "size=320m", "tmpfs", mount.toString());
         try {
-            Path data = mount.resolve("data");
+
             Path filler = mount.resolve("filler");
             List<String> keys;
             String lockedVersion;
-            try (TestCluster cluster = TestCluster.start(data, "dev.nodeCapacity=0");
+            try (SeparateRoles cluster = start(mount);
                     TestBucketClient objects = new TestBucketClient(cluster, "full");
                     S3AsyncClient s3 = cluster.client()) {
                 objects.createBucket();
                 cluster.awaitHealthy(14);
                 lockedVersion = putLockedNoncurrentVersion(s3);
-                keys = fillNodes(data, objects);
+                keys = fillNodes(cluster, objects);
             }
             fillCompletely(filler);
-            try (TestCluster cluster = TestCluster.start(data, "dev.nodeCapacity=0");
+            try (SeparateRoles cluster = start(mount);
                     TestBucketClient objects = new TestBucketClient(cluster, "full");
                     S3AsyncClient s3 = cluster.client()) {
-                trimAfterRestart(data, objects, s3, keys);
+                trimAfterRestart(cluster, objects, s3, keys);
                 assertThat(
                                 s3.getObject(
                                                 b ->
@@ -73,7 +75,7 @@ final class FullFileSystemIT {
                                         .asByteArray())
                         .isEqualTo(TestBucketClient.content("locked", SIZE));
                 Files.delete(filler);
-                nearlyFullBroker(data, filler, objects, keys);
+                nearlyFullBroker(cluster, filler, objects, keys);
                 completelyFullBroker(filler, objects, keys);
                 exhaustedReserve(cluster, filler, objects, keys);
                 writesResume(cluster, filler, objects);
@@ -82,11 +84,17 @@ final class FullFileSystemIT {
                             .as(key)
                             .isEqualTo(TestBucketClient.content(key, SIZE));
                 }
-                assertThat(run(data, "verify", "--deep")).contains(": 0 differences");
+                assertThat(run(cluster, "verify", "--deep")).contains(": 0 differences");
             }
         } finally {
             execute("umount", "--lazy", mount.toString());
         }
+    }
+
+    /** The nodes must stop filling the file system before the broker does. */
+    private static SeparateRoles start(Path mount) throws Exception {
+        return SeparateRoles.start(
+                mount, Layout.FOUR_DATACENTERS, "node.capacity=22MiB", "node.diskFreeMin=80MiB");
     }
 
     private static String putLockedNoncurrentVersion(S3AsyncClient s3) {
@@ -106,17 +114,19 @@ final class FullFileSystemIT {
         return version;
     }
 
-    private static List<String> fillNodes(Path data, TestBucketClient objects) {
+    private static List<String> fillNodes(SeparateRoles cluster, TestBucketClient objects) {
         List<String> keys = FullCluster.fill(objects, "o", SIZE);
         eventually(
                 "status reports full nodes",
-                () -> assertThat(run(data, "status")).contains("disks are full", "history trim"));
+                () ->
+                        assertThat(run(cluster, "status"))
+                                .contains("disks are full", "history trim"));
         assertFull(TestBucketClient.rejection(() -> objects.put("small", 10)), "disks are full");
         return keys;
     }
 
     private static void trimAfterRestart(
-            Path data, TestBucketClient objects, S3AsyncClient s3, List<String> keys) {
+            SeparateRoles cluster, TestBucketClient objects, S3AsyncClient s3, List<String> keys) {
         String deleted = keys.getFirst();
         eventually(
                 "reads after the restart",
@@ -139,10 +149,10 @@ final class FullFileSystemIT {
             objects.delete(keys.removeFirst());
         }
         assertFull(TestBucketClient.rejection(() -> objects.put("new", SIZE)), "full");
-        assertThat(run(data, "history", "trim", "--keep", "0s")).contains("--yes");
+        assertThat(run(cluster, "history", "trim", "--keep", "0s")).contains("--yes");
         readPast.run();
 
-        assertThat(run(data, "history", "trim", "--keep", "0s", "--yes"))
+        assertThat(run(cluster, "history", "trim", "--keep", "0s", "--yes"))
                 .contains("history now starts at", "MiB freed, 0 of 14 nodes full");
 
         assertThat(TestBucketClient.rejection(readPast).statusCode()).isEqualTo(400);
@@ -150,16 +160,20 @@ final class FullFileSystemIT {
     }
 
     private static void nearlyFullBroker(
-            Path data, Path filler, TestBucketClient objects, List<String> keys)
+            SeparateRoles cluster, Path filler, TestBucketClient objects, List<String> keys)
             throws IOException {
         eventually(
                 "healthy, with the reserve restored",
                 () -> {
-                    assertThat(data.resolve("broker").resolve(SpaceReserve.FILE_NAME)).exists();
-                    assertThat(run(data, "status")).contains("HEALTHY");
+                    assertThat(
+                                    cluster.directory()
+                                            .resolve("broker")
+                                            .resolve(SpaceReserve.FILE_NAME))
+                            .exists();
+                    assertThat(run(cluster, "status")).contains("HEALTHY");
                 });
         leaveFree(filler, 90);
-        assertThat(run(data, "status")).contains("DEGRADED", "will be rejected");
+        assertThat(run(cluster, "status")).contains("DEGRADED", "will be rejected");
         objects.put("small", 10);
 
         leaveFree(filler, 20);
@@ -169,8 +183,8 @@ final class FullFileSystemIT {
                         assertFull(
                                 TestBucketClient.rejection(() -> objects.put("small", 10)),
                                 "metadata log"));
-        assertThat(run(data, "status", "--json")).containsIgnoringCase("broker_disk_low");
-        assertThat(run(data, "doctor")).containsPattern("PROBLEM +broker disk");
+        assertThat(run(cluster, "status", "--json")).containsIgnoringCase("broker_disk_low");
+        assertThat(run(cluster, "doctor")).containsPattern("PROBLEM +broker disk");
         assertThat(objects.get("small")).hasSize(10);
         objects.delete(keys.removeFirst());
     }
@@ -188,25 +202,25 @@ final class FullFileSystemIT {
 
     /** Another program takes the released reserves too, until Kafka halts. */
     private static void exhaustedReserve(
-            TestCluster cluster, Path filler, TestBucketClient objects, List<String> keys)
-            throws IOException {
-        long pid = cluster.roles().pid("broker");
+            SeparateRoles cluster, Path filler, TestBucketClient objects, List<String> keys)
+            throws Exception {
         eventually(
                 "the broker halts",
                 () -> {
                     fillCompletely(filler);
-                    assertThat(cluster.roles().pid("broker")).isNotEqualTo(pid);
+                    assertThat(cluster.process("broker").isAlive()).isFalse();
                 });
         try (FileChannel file = FileChannel.open(filler, StandardOpenOption.WRITE)) {
             file.truncate(file.size() - 16 * MIB);
         }
+        cluster.start("broker");
         String key = keys.getFirst();
         eventually(
-                "the broker returns by itself",
+                "the broker returns",
                 () -> assertThat(objects.get(key)).isEqualTo(TestBucketClient.content(key, SIZE)));
     }
 
-    private static void writesResume(TestCluster cluster, Path filler, TestBucketClient objects)
+    private static void writesResume(SeparateRoles cluster, Path filler, TestBucketClient objects)
             throws IOException {
         assertFull(TestBucketClient.rejection(() -> objects.put("not-logged", 10)), "metadata log");
         Files.delete(filler);
@@ -219,7 +233,7 @@ final class FullFileSystemIT {
                                 .doesNotContain("not-logged"));
     }
 
-    private static String accessLog(TestCluster cluster) {
+    private static String accessLog(SeparateRoles cluster) {
         KafkaAccess kafka = cluster.kafka();
         StringBuilder records = new StringBuilder();
         EventTail<AccessRecord> tail =

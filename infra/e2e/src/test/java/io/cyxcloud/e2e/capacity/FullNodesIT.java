@@ -4,8 +4,8 @@ import static io.cyxcloud.e2e.capacity.FullCluster.eventually;
 import static io.cyxcloud.e2e.capacity.FullCluster.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -21,15 +21,15 @@ final class FullNodesIT {
     @Test
     void erasureAndTheAutomaticTrimFreeSpace(@TempDir Path directory) throws Exception {
         Path data = directory.resolve("data");
-        try (TestCluster cluster =
-                        TestCluster.start(
+        try (MachineCluster cluster =
+                        MachineCluster.start(
                                 data,
-                                "dev.nodeCapacity=4MiB",
+                                14,
+                                "node.capacity=4MiB",
                                 "placement.autoTrimPercent=85",
                                 "placement.autoTrimKeep=0s");
                 TestBucketClient objects = new TestBucketClient(cluster, "full")) {
             objects.createBucket();
-            cluster.awaitHealthy(14);
 
             // The shards of a rejected upload must not stay until its lease ends.
             FullCluster.assertFull(
@@ -38,7 +38,8 @@ final class FullNodesIT {
             eventually("space of the rejected upload", () -> objects.put("first", 8 * SIZE));
 
             List<String> keys = FullCluster.fill(objects, "a", SIZE);
-            assertThat(run(data, "object", "erase", "full", "first", "--yes")).contains("erased");
+            assertThat(run(cluster, "object", "erase", "full", "first", "--yes"))
+                    .contains("erased");
             eventually("space of the erased object", () -> objects.put("second", 7 * SIZE));
 
             keys.addAll(FullCluster.fill(objects, "b", SIZE));

@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.e2e.support.GarbageChecker;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.engine.ShardEngine;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.testkit.cluster.TestPorts;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -36,9 +41,10 @@ class GarbageCollectionIT {
     void deletesOnlyUnreferencedShards(@TempDir Path directory) throws Exception {
         Map<NodeId, Set<ShardId>> retained;
         Map<String, Path> directories = new HashMap<>();
-        try (TestCluster cluster =
-                        TestCluster.start(
+        try (MachineCluster cluster =
+                        MachineCluster.start(
                                 directory.resolve("data"),
+                                2,
                                 "ingest.lease=8s",
                                 // The interrupted write has stored some chunks.
                                 "ingest.chunkSize=2MiB",
@@ -46,10 +52,7 @@ class GarbageCollectionIT {
                                 "placement.horizon=2s");
                 TestBucketClient objects = new TestBucketClient(cluster, "garbage", 4)) {
             objects.createBucket();
-            cluster.awaitHealthy(14);
-            // Reads would report the shards lost with the gateway, and repair would rebuild them
-            // after the check.
-            cluster.roles().stop("repair");
+
             for (int i = 0; i < 9; i++) {
                 objects.put("o" + i, SIZE + i);
             }
@@ -58,26 +61,23 @@ class GarbageCollectionIT {
             objects.delete("o2");
             objects.delete("o3");
             objects.abortUpload("u", SIZE);
-            CompletableFuture<?> interrupted = objects.createOnly("cut", 40 << 20);
             GarbageChecker garbage = new GarbageChecker(cluster.kafka());
-            Awaitility.await("the large write has begun")
-                    .atMost(COLLECTION_TIMEOUT)
-                    .until(() -> garbage.holdsOrphan() || interrupted.isDone());
-            cluster.roles().stop("gateway");
-            cluster.roles().start("gateway");
+            stopGatewayDuringWrite(cluster, garbage);
+            objects.delete("cut"); // in case it was committed
+
             Awaitility.await("garbage is collected")
                     .atMost(COLLECTION_TIMEOUT)
                     .pollInterval(Duration.ofSeconds(1))
                     .until(garbage::isCollected);
             garbage.assertNothingLiveWasDeleted();
             for (String key : objects.keys()) {
-                int size = key.equals("o1") ? 100 : key.equals("cut") ? 40 << 20 : size(key);
+                int size = key.equals("o1") ? 100 : size(key);
                 assertThat(objects.get(key)).as(key).isEqualTo(TestBucketClient.content(key, size));
             }
             assertThat(objects.keys()).contains("o0", "o1", "o4", "o8").doesNotContain("o2", "u");
             retained = garbage.shardsByNode();
             List<String> names = cluster.nodeNames();
-            names.forEach(name -> directories.put(name, cluster.roles().nodeDirectory(name)));
+            names.forEach(name -> directories.put(name, cluster.nodeDirectory(name)));
         }
         for (Map.Entry<String, Path> one : directories.entrySet()) {
             Set<ShardId> stored = new HashSet<>();
@@ -85,6 +85,27 @@ class GarbageCollectionIT {
             assertThat(stored)
                     .as(one.getKey())
                     .isEqualTo(retained.getOrDefault(new NodeId(one.getKey()), Set.of()));
+        }
+    }
+
+    private static void stopGatewayDuringWrite(MachineCluster cluster, GarbageChecker garbage)
+            throws Exception {
+        int port = TestPorts.next();
+        CyxConfig config =
+                cluster.configuration(PeerRole.GATEWAY)
+                        .flags(List.of("gateway.port=" + port))
+                        .load();
+        try (TestBucketClient objects =
+                        new TestBucketClient(
+                                URI.create("http://127.0.0.1:" + port),
+                                cluster.credentials(),
+                                "garbage",
+                                1);
+                var _ = RoleKind.GATEWAY.start(config, _ -> {})) {
+            CompletableFuture<?> interrupted = objects.createOnly("cut", 40 << 20);
+            Awaitility.await("the large write has begun")
+                    .atMost(COLLECTION_TIMEOUT)
+                    .until(() -> garbage.holdsOrphan() || interrupted.isDone());
         }
     }
 

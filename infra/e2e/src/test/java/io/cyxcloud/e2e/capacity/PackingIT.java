@@ -14,12 +14,14 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.Metadata;
-import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.client.RemoteMetadata;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
+import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +76,7 @@ class PackingIT {
 
     private final List<String> running = new ArrayList<>();
     private Path data;
-    private TestCluster cluster;
+    private SeparateRoles cluster;
     private TestBucketClient objects;
     private S3AsyncClient s3;
     private EventLog log;
@@ -84,8 +86,9 @@ class PackingIT {
     void start(@TempDir Path directory) throws Exception {
         data = directory.resolve("data");
         cluster =
-                TestCluster.start(
+                SeparateRoles.start(
                         data,
+                        Layout.FOUR_DATACENTERS,
                         "ingest.packAfter=1s",
                         "ingest.packEvery=500ms",
                         "placement.horizon=2s",
@@ -94,14 +97,13 @@ class PackingIT {
         objects = new TestBucketClient(cluster, BUCKET, 4);
         s3 = objects.client();
         objects.createBucket();
-        cluster.awaitHealthy(14);
         running.addAll(cluster.nodeNames());
-        CyxConfig gateway = cluster.roles().configuration("gateway").load();
+        CyxConfig gateway = cluster.configuration(PeerRole.GATEWAY).load();
         log = new EventLog(cluster.kafka(), "it", EventLog.Limits.LOW_LATENCY);
-        int port = cluster.roles().ports().placements().getFirst();
+
         metadata =
                 RemoteMetadata.connect(
-                        List.of(new QueryEndpoint(gateway.placement().host(), port)),
+                        ProcessContext.instances(gateway),
                         new TlsFiles(
                                 gateway.tls().certificate(),
                                 gateway.tls().key(),
@@ -174,8 +176,7 @@ class PackingIT {
 
         inParallel(sparse.subList(1, sparse.size()), objects::delete);
         stored.removeAll(sparse.subList(1, sparse.size()));
-        Commands.output(
-                "object", "erase", BUCKET, erased.getFirst(), "--yes", "--data", data.toString());
+        Commands.output("object", "erase", BUCKET, erased.getFirst(), "--yes", cluster.option());
         stored.remove(erased.getFirst());
 
         await("one pack to be compacted and the other to be deleted")
@@ -281,7 +282,7 @@ class PackingIT {
         await("all shards").until(() -> holders(body, 0).size() == 1);
         NodeId victim = holders(body, 0).getFirst();
 
-        cluster.stopNode(victim.value());
+        cluster.stop(victim.value());
         running.remove(victim.value());
 
         assertIntact(key);
@@ -296,10 +297,10 @@ class PackingIT {
         objects.put("twice", 1_000);
         await("the first version to be packed").untilAsserted(() -> packed(BUCKET, "twice"));
         objects.put("twice", 30_000);
-        cluster.roles().stop("gateway");
-        cluster.roles().stop("repair");
+        cluster.stop("gateway");
+        cluster.stop("repair");
         for (String node : running) {
-            cluster.stopNode(node);
+            cluster.stop(node);
         }
         Path key = Files.write(scratch.resolve("customer.key"), CUSTOMER_KEY);
         Path restored = scratch.resolve("restored");
@@ -311,7 +312,7 @@ class PackingIT {
                         "--to",
                         restored.toString(),
                         "--key-file",
-                        data.resolve("keys/master.key").toString(),
+                        cluster.secrets().keyFile().toString(),
                         "--customer-key",
                         key.toString());
 

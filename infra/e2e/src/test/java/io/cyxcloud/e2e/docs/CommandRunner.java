@@ -46,7 +46,9 @@ final class CommandRunner {
     private static boolean run(String page, ShellCommand command) throws IOException {
         ByteArrayOutputStream captured = new ByteArrayOutputStream();
         System.setOut(new PrintStream(captured, true, StandardCharsets.UTF_8));
-        int exitCode = CyxCloud.commandLine().execute(command.arguments().toArray(String[]::new));
+        int exitCode =
+                CyxCloud.commandLineFor(command.arguments().getFirst())
+                        .execute(command.arguments().toArray(String[]::new));
         String output = captured.toString(StandardCharsets.UTF_8);
         if (command.outputFile().isPresent()) {
             Files.writeString(Path.of(command.outputFile().get()), output);

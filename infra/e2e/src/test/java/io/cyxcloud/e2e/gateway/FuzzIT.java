@@ -6,8 +6,8 @@ import io.cyxcloud.e2e.gateway.RequestFuzzer.FuzzedRequest;
 import io.cyxcloud.e2e.support.GatewayMetricsProbe;
 import io.cyxcloud.e2e.support.RawConnection;
 import io.cyxcloud.e2e.support.RawConnection.RawResponse;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.SharedCluster;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.net.SocketException;
@@ -52,14 +52,14 @@ class FuzzIT {
     private static final long GROWTH_BYTES_MAX = 48L << 20;
 
     private final Queue<String> findings = new ConcurrentLinkedQueue<>();
-    private final TestCluster cluster;
+    private final MachineCluster cluster;
     private final S3AsyncClient s3;
     private final GatewayMetricsProbe metrics;
 
-    FuzzIT(TestCluster cluster, S3AsyncClient s3) throws IOException {
+    FuzzIT(MachineCluster cluster, S3AsyncClient s3) throws IOException {
         this.cluster = cluster;
         this.s3 = s3;
-        this.metrics = new GatewayMetricsProbe(cluster.directory());
+        this.metrics = new GatewayMetricsProbe(cluster);
     }
 
     /**

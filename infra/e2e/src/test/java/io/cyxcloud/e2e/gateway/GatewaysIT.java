@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.e2e.support.ConditionalCounter;
 import io.cyxcloud.server.roles.RoleKind;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import io.cyxcloud.testkit.cluster.TestPorts;
 import java.net.URI;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 @Tag("faults")
 @Tag("concurrent")
 class GatewaysIT {
+    private static final int DISK_COUNT = 2;
     private static final int ROUNDS = 60;
     private static final int CONTENDERS = 64;
     private static final int CREATED = Integer.getInteger("created", 20);
@@ -40,12 +42,12 @@ class GatewaysIT {
 
     @TempDir private static Path directory;
     private static NodeConnections connections;
-    private static TestCluster cluster;
+    private static MachineCluster cluster;
 
     @BeforeAll
     static void start() throws Exception {
         connections = new NodeConnections();
-        cluster = TestCluster.start(directory.resolve("data"), "net.transport=quic");
+        cluster = MachineCluster.start(directory.resolve("data"), DISK_COUNT, "net.transport=quic");
     }
 
     @AfterAll
@@ -82,7 +84,7 @@ class GatewaysIT {
             assertExactlyOneCreatorWins(local, remote);
             assertNoIncrementIsLost(local, remote);
             assertThat(connections.messages())
-                    .hasSizeGreaterThanOrEqualTo(11)
+                    .hasSizeGreaterThanOrEqualTo(DISK_COUNT)
                     .allSatisfy(message -> assertThat(message).contains("over QUIC"));
         }
     }
@@ -137,10 +139,9 @@ class GatewaysIT {
         return false;
     }
 
-    private static AutoCloseable secondGateway(TestCluster cluster, int port) throws Exception {
+    private static AutoCloseable secondGateway(MachineCluster cluster, int port) throws Exception {
         return RoleKind.GATEWAY.start(
-                cluster.roles()
-                        .configuration("gateway")
+                cluster.configuration(PeerRole.GATEWAY)
                         .flags(List.of("gateway.port=" + port, "ingest.bytesInFlightMax=64MiB"))
                         .load(),
                 why -> {});

@@ -3,15 +3,17 @@ package io.cyxcloud.e2e.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.cyxcloud.server.process.ChildProcess;
 import io.cyxcloud.server.roles.RoleKind;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.testkit.cluster.CommandProcess;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
+import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import io.cyxcloud.testkit.cluster.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,8 +43,11 @@ class LargeObjectIT {
     void gibibytesPassThroughBoundedMemory(@TempDir Path directory) throws Exception {
         int port = TestPorts.next();
         try (TestCluster cluster =
-                        TestCluster.start(directory.resolve("data"), "dev.nodeCapacity=8GiB");
-                ChildProcess gateway = gateway(cluster, port, directory);
+                        SeparateRoles.start(
+                                directory.resolve("data"),
+                                Layout.ofNodes(6, 3),
+                                "node.capacity=8GiB");
+                CommandProcess gateway = gateway(cluster, port, directory);
                 S3AsyncClient s3 = cluster.client(URI.create("http://127.0.0.1:" + port));
                 ExecutorService reader = Executors.newSingleThreadExecutor()) {
             await().atMost(START_TIMEOUT).until(() -> TestCluster.isListening(port));
@@ -52,8 +57,7 @@ class LargeObjectIT {
                             b ->
                                     b.bucket("large")
                                             .key("object")
-                                            .storageClass(
-                                                    "COMPACT") // 6 shards per chunk instead of 14.
+                                            .storageClass("COMPACT")
                                             .contentLength(SIZE),
                             AsyncRequestBody.fromInputStream(sent, SIZE, reader))
                     .join();
@@ -77,25 +81,15 @@ class LargeObjectIT {
         }
     }
 
-    /** Starts a gateway in its own process with the standard memory limits. */
-    private static ChildProcess gateway(TestCluster cluster, int port, Path directory)
+    /** Starts a gateway in its own process with little memory. */
+    private static CommandProcess gateway(TestCluster cluster, int port, Path directory)
             throws IOException {
-        Path config = directory.resolve("gateway.yaml");
-        Files.writeString(
-                config,
-                cluster.roles()
-                        .configuration("gateway")
-                        .flags(List.of("gateway.port=" + port))
-                        .toYaml());
-        assertThat(RoleKind.GATEWAY.javaFlags())
-                .contains("-Xmx384m", "-XX:MaxDirectMemorySize=384m");
-        return ChildProcess.start(
-                new ChildProcess.Spec(
-                        "bounded-gateway",
-                        RoleKind.GATEWAY.javaFlags(),
-                        List.of(RoleKind.GATEWAY.command(), "--config", config.toString()),
-                        directory.resolve("gateway.log"),
-                        directory.resolve("gateway.pid")));
+        return CommandProcess.role(
+                directory,
+                "gateway",
+                RoleKind.GATEWAY,
+                cluster.configuration(PeerRole.GATEWAY).flags(List.of("gateway.port=" + port)),
+                List.of("-Xmx384m", "-XX:MaxDirectMemorySize=384m"));
     }
 
     /** A cheap stream of bytes that differ from block to block. */

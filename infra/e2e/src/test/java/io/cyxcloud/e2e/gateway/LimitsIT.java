@@ -19,6 +19,7 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.s3.protocol.core.UriCodec;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -63,8 +64,7 @@ class LimitsIT {
 
     @Test
     void nothingIsTruncated() throws Exception {
-        try (TestCluster cluster =
-                        TestCluster.start(data, "dev.console=true", "gateway.bucketsPerUserMax=3");
+        try (MachineCluster cluster = MachineCluster.start(data, 1, "gateway.bucketsPerUserMax=3");
                 S3AsyncClient root = cluster.client();
                 S3AsyncClient alice = user(cluster, "alice");
                 ConsoleClient console = new ConsoleClient(cluster)) {
@@ -257,7 +257,7 @@ class LimitsIT {
                 .hasMessageMatching("(?s).*Current usage is [1-9][0-9]+ bytes.*");
     }
 
-    private S3AsyncClient user(TestCluster cluster, String name) throws IOException {
+    private S3AsyncClient user(MachineCluster cluster, String name) throws IOException {
         var _ = command("user", "create", name);
         JsonNode pair =
                 Json.MAPPER.readTree(

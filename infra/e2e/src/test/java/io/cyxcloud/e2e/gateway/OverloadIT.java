@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.e2e.support.GatewayMetricsProbe;
 import io.cyxcloud.e2e.support.RawConnection;
 import io.cyxcloud.e2e.support.RawConnection.RawResponse;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,17 +39,17 @@ class OverloadIT {
     private static final int LARGE_BYTES = 12 << 20;
 
     private final List<RawConnection> connections = new ArrayList<>();
-    private final TestCluster cluster;
+    private final MachineCluster cluster;
     private final TestBucketClient objects;
     private final String bucket;
     private final GatewayMetricsProbe metrics;
     private final RawSigner signer;
 
-    OverloadIT(TestCluster cluster, TestBucketClient objects) throws IOException {
+    OverloadIT(MachineCluster cluster, TestBucketClient objects) throws IOException {
         this.cluster = cluster;
         this.objects = objects;
         this.bucket = objects.name();
-        this.metrics = new GatewayMetricsProbe(cluster.directory());
+        this.metrics = new GatewayMetricsProbe(cluster);
         this.signer = new RawSigner(cluster.credentials().resolveCredentials(), "s3");
     }
 

@@ -4,7 +4,6 @@ import static io.cyxcloud.testkit.cluster.TestBucketClient.content;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.cyxcloud.cli.dev.DevDirectory;
 import io.cyxcloud.e2e.history.DiskSearch.Hit;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.EventTail;
@@ -31,11 +30,13 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.KeySection;
 import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.shardstore.client.ShardClient;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.Seeds;
 import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
@@ -85,7 +86,7 @@ class ErasedDataIT {
     private final Random random = new Random(Seeds.next());
     private final DiskSearch search = new DiskSearch();
     private Path directory;
-    private TestCluster cluster;
+    private MachineCluster cluster;
     private TestBucketClient objects;
     private S3AsyncClient s3;
     private CyxConfig config;
@@ -96,15 +97,15 @@ class ErasedDataIT {
     void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
         cluster =
-                TestCluster.start(
+                MachineCluster.start(
                         directory.resolve("data"),
+                        4,
                         "log.checkpoints=true",
                         "ingest.packEvery=500ms");
         objects = new TestBucketClient(cluster, BUCKET, 4);
         s3 = objects.client();
         objects.createBucket();
-        cluster.awaitHealthy(14);
-        config = cluster.roles().operatorConfig().load();
+        config = cluster.configuration(PeerRole.OPERATOR).load();
         context = ProcessContext.connect(config, false, _ -> {});
         shards = context.shardClient(config);
     }
@@ -139,8 +140,9 @@ class ErasedDataIT {
         cyxcloud("object", "erase", BUCKET, "packed", "--yes");
         assertThat(cyxcloud("erasures", "list"))
                 .contains("inline", "2 pending; waiting for the next purge");
-        String node = cluster.nodeNames().getLast();
-        cluster.stopNode(node);
+        // This disk has a log replica too.
+        Disk disk = cluster.disks().get(2);
+        AutoCloseable pulled = cluster.pull(disk);
         var erasure =
                 new FutureTask<>(() ->
                         cyxcloud(
@@ -154,9 +156,10 @@ class ErasedDataIT {
                                 "--timeout",
                                 "240"));
         Thread.ofPlatform().daemon().start(erasure);
-        await().atMost(TIMEOUT).until(() -> purges().waitingFor().contains("deleted on " + node));
+        await().atMost(TIMEOUT)
+                .until(() -> purges().waitingFor().contains("deleted on " + disk.name()));
         assertThat(erasure).isNotDone();
-        cluster.startNode(node);
+        pulled.close();
         assertThat(erasure.get()).contains("no disk holds it any more");
 
         assertThat(search.inFiles(cluster.directory())).isEmpty();
@@ -399,7 +402,7 @@ class ErasedDataIT {
     private Path copyNodes(String name) {
         Path copy = directory.resolve(name);
         for (String node : cluster.nodeNames()) {
-            Path from = cluster.roles().nodeDirectory(node);
+            Path from = cluster.nodeDirectory(node);
             await().atMost(TIMEOUT)
                     .pollDelay(Duration.ZERO)
                     .ignoreException(NoSuchFileException.class)
@@ -435,11 +438,11 @@ class ErasedDataIT {
     }
 
     private Path keyFile() {
-        return DevDirectory.keyFile(cluster.directory());
+        return cluster.secrets().keyFile();
     }
 
     private KeyRing keys() throws IOException {
-        return KeySection.openExisting(cluster.roles().configuration("gateway").load().ingest());
+        return KeySection.openExisting(cluster.configuration(PeerRole.GATEWAY).load().ingest());
     }
 
     private String cyxcloud(String... arguments) {

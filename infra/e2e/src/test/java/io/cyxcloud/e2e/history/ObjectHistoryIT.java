@@ -42,7 +42,7 @@ class ObjectHistoryIT {
         Awaitility.await("all 14 nodes have acknowledged")
                 .atMost(STORE_TIMEOUT)
                 .until(() -> show(key).contains(" 14 of 14 shards") && !show(key).contains("?"));
-        assertThat(show(key)).containsPattern(" 0:dc[1-4]-n[1-4] .* 13:dc[1-4]-n[1-4]\n");
+        assertThat(show(key)).containsPattern(" 0:m1-d\\d+ .* 13:m1-d\\d+\n");
         JsonNode json = Json.MAPPER.readTree(show(key, "--json"));
         assertThat(json.required("chunks").path(0).required("shards")).hasSize(14);
         assertThat(show(key, "--version", newestVersion(history(key)))).isEqualTo(show(key));

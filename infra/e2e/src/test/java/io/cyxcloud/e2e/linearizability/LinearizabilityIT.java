@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.e2e.support.ProcessFaults;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.testkit.Seeds;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
+import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestCluster;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,10 +27,10 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /**
- * Runs three brokers, three metadata instances and two gateways in separate processes. Clients
- * write, replace, delete, read and list a few keys while processes are killed and paused. Each
- * key's history must be linearizable, and every key must accept writes again while the failed
- * process is still down. The length of each outage is logged.
+ * Runs three brokers, three metadata instances, two gateways, a node and repair in separate
+ * processes. Clients write, replace, delete, read and list a few keys while processes are killed
+ * and paused. Each key's history must be linearizable, and every key must accept writes again while
+ * the failed process is still down. The length of each outage is logged.
  *
  * <p>Use {@code -Dseconds=300} for a longer run and {@code -Dseed=N} to repeat the same faults.
  */
@@ -59,18 +60,15 @@ class LinearizabilityIT {
     void metadataIsLinearizableWhateverIsKilledOrPaused(@TempDir Path directory) throws Exception {
         long seed = Seeds.next();
         Random random = new Random(seed);
-        try (TestCluster cluster =
-                        TestCluster.start(
+        try (SeparateRoles cluster =
+                        SeparateRoles.start(
                                 directory.resolve("data"),
-                                "dev.brokers=3",
-                                "dev.placements=" + INSTANCES,
-                                "dev.gateways=2",
-                                "dev.restart=false",
+                                new Layout(3, INSTANCES, 2, 1, 1, true),
                                 "placement.sessionTimeout=3s");
-                PlacementGroup group = new PlacementGroup(cluster.roles(), RECOVERY_MAX)) {
+                PlacementGroup group = new PlacementGroup(cluster, RECOVERY_MAX)) {
             List<S3AsyncClient> gateways =
-                    cluster.roles().ports().gateways().stream()
-                            .map(port -> client(cluster, port))
+                    cluster.names(RoleKind.GATEWAY).stream()
+                            .map(gateway -> client(cluster, gateway))
                             .toList();
             gateways.getFirst().createBucket(b -> b.bucket(BUCKET)).join();
             List<Thread> clients = new ArrayList<>();
@@ -84,7 +82,7 @@ class LinearizabilityIT {
                                 .start(() -> work(client)));
             }
             try {
-                injectFaults(new ProcessFaults(cluster.roles(), random), group, random);
+                injectFaults(new ProcessFaults(cluster, random), group, random);
             } finally {
                 finished.countDown();
                 for (Thread client : clients) {
@@ -245,10 +243,10 @@ class LinearizabilityIT {
     }
 
     /** Returns a client that does not retry, so that every response is recorded. */
-    private static S3AsyncClient client(TestCluster cluster, int port) {
+    private static S3AsyncClient client(SeparateRoles cluster, String gateway) {
         return S3AsyncClient.builder()
                 .httpClientBuilder(TestCluster.httpClient())
-                .endpointOverride(URI.create("http://127.0.0.1:" + port))
+                .endpointOverride(cluster.endpoint(gateway))
                 .region(Region.US_EAST_1)
                 .credentialsProvider(cluster.credentials())
                 .forcePathStyle(true)

@@ -1,10 +1,10 @@
 package io.cyxcloud.e2e.linearizability;
 
-import io.cyxcloud.cli.dev.DevCluster;
 import io.cyxcloud.placement.server.PlacementService;
-import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.sections.PlacementSection;
 import io.cyxcloud.server.roles.RoleKind;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,15 +29,13 @@ final class PlacementGroup implements AutoCloseable {
     private final Duration waitMax;
     private final Admin admin;
 
-    PlacementGroup(DevCluster cluster, Duration waitMax) {
+    PlacementGroup(SeparateRoles cluster, Duration waitMax) {
         this.waitMax = waitMax;
         brokers = cluster.names(RoleKind.BROKER);
-        threadsEach =
-                PlacementSection.threads(
-                        cluster.configuration(RoleKind.PLACEMENT.command()).load());
+        threadsEach = PlacementSection.threads(cluster.configuration(PeerRole.PLACEMENT).load());
         admin =
                 Admin.create(
-                        BrokerLink.access(cluster.operatorConfig().load().kafka())
+                        cluster.kafka()
                                 .with(
                                         Map.of(
                                                 "request.timeout.ms",

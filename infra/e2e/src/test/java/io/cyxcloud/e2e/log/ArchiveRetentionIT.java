@@ -14,9 +14,10 @@ import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.server.context.LogHistory;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,16 +35,12 @@ class ArchiveRetentionIT {
 
     @Test
     void usageIsExactAfterTheCommitsHaveExpired(@TempDir Path data) throws Exception {
-        try (TestCluster cluster =
-                        TestCluster.start(
-                                data,
-                                "dev.nodes=7",
-                                "log.checkpoints=true",
-                                "log.archiveRetention=4s");
+        try (MachineCluster cluster =
+                        MachineCluster.start(
+                                data, 2, "log.checkpoints=true", "log.archiveRetention=4s");
                 TestBucketClient objects = new TestBucketClient(cluster, "kept");
                 LogHistory history =
-                        new LogHistory(cluster.roles().configuration("placement").load())) {
-            cluster.awaitHealthy(7);
+                        new LogHistory(cluster.configuration(PeerRole.PLACEMENT).load())) {
             objects.createBucket();
             for (int round = 1; round <= 2; round++) {
                 for (int i = 0; i < OBJECT_COUNT; i++) {

@@ -14,7 +14,6 @@ import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.process.ChildProcess;
 import io.cyxcloud.shardstore.kafka.EventLogHeartbeats;
 import io.cyxcloud.testkit.cluster.TestBroker;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +76,7 @@ class BrokerRestartIT {
                         BrokerLink.access(broker.kafka()), "it", EventLog.Limits.LOW_LATENCY)) {
             log.append(Topics.NODE_EVENTS, RecordKeys.ofText("n1"), event).get();
         }
-        broker.process().kill();
+        broker.process().close();
         broker.restart();
         EventTail<NodeEvent> tail =
                 new EventTail<>(
@@ -101,7 +100,7 @@ class BrokerRestartIT {
         for (int p = 0; p < partitions; p++) {
             interrupted.send(record(p, "half")).get();
         }
-        broker.process().kill();
+        broker.process().close();
         broker.restart();
         try (Producer<byte[], byte[]> next = transactional("next", Duration.ofSeconds(60))) {
             next.beginTransaction();
@@ -116,11 +115,8 @@ class BrokerRestartIT {
     }
 
     @Test
-    void exitsCleanlyWhenParentRequestsStop() throws Exception {
-        ChildProcess process = broker.process();
-        process.requestStop();
-        await().atMost(Duration.ofSeconds(60)).until(() -> !process.isAlive());
-        assertThat(process.exit().get()).isZero();
+    void exitsCleanlyOnSigterm() throws Exception {
+        assertThat(broker.process().stop()).isZero();
         broker.restart();
     }
 

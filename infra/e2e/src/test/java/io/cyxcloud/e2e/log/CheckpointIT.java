@@ -12,7 +12,6 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.checkpoint.core.CheckpointStage;
 import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.placement.clone.Clones;
@@ -36,9 +35,10 @@ import io.cyxcloud.server.config.ByteSize;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.LogConfig;
 import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,10 +86,10 @@ class CheckpointIT {
 
     @Test
     void losesNothingWhereverTheLeaderStops() throws Exception {
-        try (TestCluster cluster = TestCluster.start(data(), "dev.nodes=7");
+        try (MachineCluster cluster = MachineCluster.start(data(), 2);
                 TestBucketClient bucket = new TestBucketClient(cluster, "checkpoints");
                 Admin admin = Admin.create(cluster.kafka().with(Map.of()))) {
-            CyxConfig config = cluster.roles().configuration("placement").load();
+            CyxConfig config = cluster.configuration(PeerRole.PLACEMENT).load();
             try (ProcessContext process = ProcessContext.connect(config, true, _ -> {});
                     ClusterFiles files =
                             ClusterFiles.open(config, process, process.metadata(config))) {
@@ -113,7 +113,6 @@ class CheckpointIT {
                                 this::scanSavedImage);
                 backup = new LogBackup(files, new LogIdentity(process.kafka(), admin).current());
                 offsets = new CausalEndOffsets(admin);
-                cluster.awaitHealthy(7);
                 objects.createBucket();
                 clones = new Clones(process.metadata(config));
                 bucketId = clones.metadata().bucket(objects.name()).orElseThrow().bucket();
@@ -359,7 +358,7 @@ class CheckpointIT {
     }
 
     private void put(String key, int size) {
-        objects.put(key, size, StorageClass.COMPACT.name());
+        objects.put(key, size);
         written.put(key, size);
     }
 

@@ -10,6 +10,7 @@ import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.File;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,11 +34,11 @@ class ConnectIT {
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir private Path directory;
-    private final String brokers;
+
     private final Path data;
 
     ConnectIT(TestCluster cluster) {
-        this.brokers = cluster.roles().ports().bootstrapServers();
+
         this.data = cluster.directory();
     }
 
@@ -46,8 +47,16 @@ class ConnectIT {
         objects.put("placed", 100_000);
         Path written = directory.resolve("placements.json");
         String credentials =
-                Commands.output("pki", "analyst", "connect", "--format=java", "--data=" + data);
+                Commands.output(
+                        "pki",
+                        "analyst",
+                        "connect",
+                        "--format=java",
+                        "--data=" + data,
+                        "--to=" + directory);
         Path analyst = Files.writeString(directory.resolve("analyst.properties"), credentials);
+        Properties issued = new Properties();
+        issued.load(new StringReader(credentials));
         Process worker =
                 start(
                         analyst,
@@ -55,7 +64,7 @@ class ConnectIT {
                                 "connect-worker.properties",
                                 Map.of(
                                         "bootstrap.servers",
-                                        brokers,
+                                        issued.getProperty("bootstrap.servers"),
                                         "plugin.path",
                                         plugins().toString(),
                                         "offset.storage.file.filename",

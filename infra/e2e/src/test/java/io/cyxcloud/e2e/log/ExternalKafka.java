@@ -3,17 +3,17 @@ package io.cyxcloud.e2e.log;
 import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 
-import io.cyxcloud.e2e.support.DevProcess;
 import io.cyxcloud.e2e.support.Shell;
-import io.cyxcloud.server.broker.BrokerServer;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import io.cyxcloud.testkit.cluster.TestPorts;
+import io.cyxcloud.testkit.cluster.TestServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
 
 /**
  * A released Kafka broker from Maven Central, with passwords and Kafka's own authorizer. The user
@@ -97,7 +97,7 @@ final class ExternalKafka implements AutoCloseable {
                 classPath,
                 "kafka.tools.StorageTool",
                 "format",
-                "--cluster-id=" + BrokerServer.newClusterId(),
+                "--cluster-id=" + Uuid.randomUuid(),
                 "--config",
                 settings);
         this.broker =
@@ -111,7 +111,6 @@ final class ExternalKafka implements AutoCloseable {
     /** Returns the CyxCloud settings with which a user connects, as KEY=VALUE pairs. */
     String[] settings(String user) {
         return new String[] {
-            "dev.brokers=0",
             "placement.sessionTimeout=6s",
             "kafka.bootstrapServers=127.0.0.1:" + port,
             "kafka.replicationFactor=1",
@@ -122,7 +121,7 @@ final class ExternalKafka implements AutoCloseable {
 
     /** Runs a script of kafka-topics.sh and kafka-acls.sh commands with this version's tools. */
     void runAsAdmin(String script) throws IOException {
-        await().atMost(DevProcess.WAIT_MAX).until(() -> TestCluster.isListening(port));
+        await().atMost(TestServer.WAIT_MAX).until(() -> TestCluster.isListening(port));
         // A JVM for each command would take minutes, so the shell only records the arguments.
         Path calls = directory.resolve("calls");
         for (String tool : List.of("kafka-topics.sh", "kafka-acls.sh")) {

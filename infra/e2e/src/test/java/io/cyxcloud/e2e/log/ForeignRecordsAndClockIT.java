@@ -13,9 +13,9 @@ import io.cyxcloud.server.backup.DirectoryBackupStore;
 import io.cyxcloud.server.broker.RetentionBackstop;
 import io.cyxcloud.server.quarantine.QuarantineLog;
 import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.TestBroker;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import io.cyxcloud.tools.restore.LogRestore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +55,7 @@ class ForeignRecordsAndClockIT {
     @Test
     void clusterKeepsServingAndAlertsUntilAcknowledged() throws Exception {
         List<String> foreign;
-        try (TestCluster cluster = TestCluster.start(data());
+        try (MachineCluster cluster = MachineCluster.start(data(), 2);
                 TestBucketClient objects = new TestBucketClient(cluster, BUCKET);
                 ForeignProducer producer = new ForeignProducer(kafka(cluster))) {
             // Log time is a month old, as after a month of downtime.
@@ -81,7 +81,7 @@ class ForeignRecordsAndClockIT {
                             assertThat(quarantined()).containsExactlyInAnyOrderElementsOf(foreign));
         }
 
-        try (TestCluster cluster = TestCluster.start(data());
+        try (MachineCluster cluster = MachineCluster.start(data(), 2);
                 TestBucketClient objects = new TestBucketClient(cluster, BUCKET);
                 ForeignProducer producer = new ForeignProducer(kafka(cluster))) {
             assertThat(objects.get("before")).isEqualTo(TestBucketClient.content("before", SIZE));
@@ -116,7 +116,7 @@ class ForeignRecordsAndClockIT {
     }
 
     private static void asOfReadsSurvive(
-            TestCluster cluster, TestBucketClient objects, Callable<?> fault) throws Exception {
+            MachineCluster cluster, TestBucketClient objects, Callable<?> fault) throws Exception {
         objects.putText("history", "old", "STANDARD");
         Instant then = Instant.now();
         await().until(() -> Instant.now().isAfter(then.plusMillis(2)));
@@ -139,9 +139,9 @@ class ForeignRecordsAndClockIT {
         }
     }
 
-    private void otherReadersSkipForeignRecords(TestCluster cluster) throws Exception {
+    private void otherReadersSkipForeignRecords(MachineCluster cluster) throws Exception {
         KafkaEmittedOffsets last = new KafkaEmittedOffsets(() -> kafka(cluster));
-        assertThat(last.clusterMap().nodes()).hasSize(14);
+        assertThat(last.clusterMap().nodes()).hasSize(2);
         assertThat(last.sourceOffset(Topics.BUCKET_EVENTS, 0)).isNotNegative();
         assertThat(cli(0, "usage", "--open", "--json")).isNotEmpty();
         String export = directory.resolve("export").toString();
@@ -152,7 +152,7 @@ class ForeignRecordsAndClockIT {
                     new LogRestore(other.kafka(), _ -> {})
                             .run(new DirectoryBackupStore(Path.of(export)));
             KafkaAccess imported = other.access();
-            assertThat(new KafkaEmittedOffsets(() -> imported).clusterMap().nodes()).hasSize(14);
+            assertThat(new KafkaEmittedOffsets(() -> imported).clusterMap().nodes()).hasSize(2);
         }
     }
 
@@ -240,7 +240,7 @@ class ForeignRecordsAndClockIT {
         return directory.resolve("data");
     }
 
-    private static KafkaAccess kafka(TestCluster cluster) {
+    private static KafkaAccess kafka(MachineCluster cluster) {
         return cluster.kafka();
     }
 }

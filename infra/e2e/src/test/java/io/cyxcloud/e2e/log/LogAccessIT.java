@@ -194,7 +194,7 @@ class LogAccessIT {
                 .contains(Topics.OBJECT_COMMANDS.name(), "role operator");
         await().atMost(TIMEOUT)
                 .untilAsserted(() ->
-                        assertThat(directory.resolve("broker.log")).content().contains("denied "));
+                        assertThat(directory.resolve("broker.out")).content().contains("denied "));
     }
 
     @Test

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.server.broker.BrokerDirectory;
 import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.broker.CommitMarks;
 import io.cyxcloud.server.broker.recovery.ReplicaFiles;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
@@ -54,6 +55,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.IntegerSerializer;
@@ -125,6 +127,10 @@ class LogReplicasIT {
             Files.deleteIfExists(disk.log().resolve(".kafka_cleanshutdown"));
         }
         Files.writeString(directory.resolve("d/log/m2-d3/stamp"), "0");
+        Path unassigned = Files.createDirectory(directory.resolve("c/log/m2-d2/unassigned-0"));
+        Files.writeString(
+                unassigned.resolve("partition.metadata"),
+                "version: 0\ntopic_id: " + Uuid.randomUuid());
         Path nameless = directory.resolve("e/log/m2-d4");
         Files.writeString(nameless.resolve("meta.properties"), "");
         start(2, false, "c", "d", "e");
@@ -133,6 +139,11 @@ class LogReplicasIT {
                 .until(() -> new BrokerDirectory(nameless).nodeId().orElseThrow() == 200_041);
         awaitLog(
                 "a rollback and a damaged identity", onThreeDisks.formatted("m2-d2, m2-d3, m2-d4"));
+
+        await().atMost(WAIT_MAX)
+                .untilAsserted(() ->
+                        assertThat(unassigned.getParent())
+                                .isDirectoryNotContaining("glob:**/unassigned-0*"));
 
         Path segment = directory.resolve("c/log/m2-d2/numbers-0/00000000000000000000.log");
         try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
@@ -148,8 +159,9 @@ class LogReplicasIT {
         writing = false;
         assertThat(writer.join(WAIT_MAX)).isTrue();
         stop(2);
-        for (Disk disk : disks) {
+        for (Disk disk : disks.subList(0, 3)) { // the lost disk's successor has no replica
             assertIntact(disk.log());
+            assertThat(CommitMarks.read(disk.log()).offsets()).hasSizeGreaterThan(2);
         }
         for (int lost : List.of(3, 4)) {
             roster.updateAndGet(all ->

@@ -3,14 +3,15 @@ package io.cyxcloud.e2e.log;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.cli.dev.DevDirectory;
-import io.cyxcloud.cli.dev.DevPorts;
-import io.cyxcloud.e2e.support.DevProcess;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.testkit.cluster.CommandProcess;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
+import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
 /**
- * A dev cluster with a topic prefix. The prefix applies to a whole JVM, so the cluster and every
+ * Separate roles with a topic prefix. The prefix applies to a whole JVM, so the cluster and every
  * command run in processes of their own.
  */
 final class PrefixedCluster implements AutoCloseable {
@@ -33,7 +34,7 @@ final class PrefixedCluster implements AutoCloseable {
     private final Path directory;
     private final String prefix;
     private final List<String> settings;
-    private @Nullable DevProcess dev;
+    private @Nullable SeparateRoles roles;
 
     /**
      * Starts nothing yet.
@@ -47,37 +48,47 @@ final class PrefixedCluster implements AutoCloseable {
     }
 
     /** Starts the cluster, after killing it if it runs. */
-    void start() throws IOException {
+    void start() throws Exception {
         kill();
         String[] all =
-                Stream.concat(settings.stream(), Stream.of("kafka.topicPrefix=" + prefix))
+                Stream.concat(
+                                settings.stream(),
+                                Stream.of("kafka.topicPrefix=" + prefix, "log.checkpoints=true"))
                         .toArray(String[]::new);
-        dev = new DevProcess(data(), directory.resolve("dev.out"), all);
-        dev.awaitReady();
+        boolean isExternal =
+                settings.stream().anyMatch(one -> one.startsWith("kafka.bootstrapServers"));
+        roles =
+                SeparateRoles.start(
+                        directory.resolve("data"),
+                        new Layout(isExternal ? 0 : 1, 1, 1, 1, 1, true),
+                        all);
     }
 
     Path keyFile() {
-        return DevDirectory.keyFile(data());
+        return roles().secrets().keyFile();
     }
 
     KafkaAccess kafka() {
-        return requireNonNull(dev).kafka();
+        return BrokerLink.access(
+                roles().configuration(PeerRole.OPERATOR)
+                        .set("kafka.topicPrefix", "", "test")
+                        .load()
+                        .kafka());
     }
 
     TestBucketClient bucket(String name) {
-        RootCredentials root = RootCredentials.read(data().resolve("credentials"));
+        RootCredentials root = roles().root();
         return bucket(name, root.accessKey(), root.secret());
     }
 
     TestBucketClient bucket(String name, String accessKey, String secret) {
-        URI endpoint =
-                URI.create("http://127.0.0.1:" + DevPorts.read(data()).orElseThrow().gateway());
+
         var credentials =
                 StaticCredentialsProvider.create(AwsBasicCredentials.create(accessKey, secret));
-        return new TestBucketClient(endpoint, credentials, name, 10);
+        return new TestBucketClient(roles().endpoint(), credentials, name, 10);
     }
 
-    /** Runs a command that finds the prefix in the cluster's directory, and returns its output. */
+    /** Runs a command on the running cluster, and returns its output. */
     String run(int exitCode, String... arguments) throws IOException, InterruptedException {
         Output output = tryRun(arguments);
         assertThat(output.exitCode()).as(output.text()).isEqualTo(exitCode);
@@ -87,9 +98,7 @@ final class PrefixedCluster implements AutoCloseable {
     record Output(int exitCode, String text) {}
 
     Output tryRun(String... arguments) throws IOException, InterruptedException {
-        return execute(
-                Stream.concat(Stream.of(arguments), Stream.of("--data", data().toString()))
-                        .toList());
+        return execute(Stream.concat(Stream.of(arguments), Stream.of(roles().option())).toList());
     }
 
     /** Runs a command that needs no cluster directory. */
@@ -118,41 +127,21 @@ final class PrefixedCluster implements AutoCloseable {
     }
 
     private Output executeOnce(List<String> arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(
-                List.of(
-                        "--add-modules=jdk.incubator.vector",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Xmx512m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "io.cyxcloud.cli.CyxCloud"));
-        command.addAll(arguments);
+        List<String> command = new ArrayList<>(arguments);
         settings.forEach(setting -> command.addAll(List.of("--set", setting)));
-        Path file = directory.resolve("command.out");
-        Process process =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(file.toFile())
-                        .start();
-        try {
-            assertThat(process.waitFor(DevProcess.WAIT_MAX.multipliedBy(2)))
-                    .as("%s: %s", arguments, Files.readString(file))
-                    .isTrue();
-        } finally {
-            process.destroyForcibly();
+        try (var process =
+                new CommandProcess(
+                        directory.resolve("command.out"),
+                        List.of(),
+                        command.toArray(String[]::new))) {
+            return new Output(
+                    process.awaitExitCode(),
+                    process.output().replaceAll("(?m)^(WARNING:|Picked up).*\\R", ""));
         }
-        return new Output(
-                process.exitValue(),
-                Files.readString(file).replaceAll("(?m)^(WARNING:|Picked up).*\\R", ""));
     }
 
-    private Path data() {
-        return directory.resolve("data");
+    private SeparateRoles roles() {
+        return requireNonNull(roles);
     }
 
     @Override
@@ -161,8 +150,8 @@ final class PrefixedCluster implements AutoCloseable {
     }
 
     void kill() {
-        if (dev != null) {
-            dev.close();
+        if (roles != null) {
+            roles.close();
         }
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.cyxcloud.e2e.support.DevProcess;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyFile;
@@ -13,6 +12,7 @@ import io.cyxcloud.ingest.keys.KeySet;
 import io.cyxcloud.server.broker.RequiredTopic;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +55,7 @@ class TopicPrefixIT {
             try (TestBucketClient bucket =
                     cluster.bucket(
                             "keys", key.get("accessKey").asText(), key.get("secret").asText())) {
-                await().atMost(DevProcess.WAIT_MAX)
+                await().atMost(TestServer.WAIT_MAX)
                         .ignoreExceptions()
                         .until(() -> bucket.client().listBuckets().join() != null);
                 bucket.createBucket();
@@ -87,7 +87,7 @@ class TopicPrefixIT {
                 .contains("rewrapped 4 object versions, 1 secrets");
         // The secret's event becomes visible with the next commit, and the leader may have been
         // writing a file with the old version.
-        await().atMost(DevProcess.WAIT_MAX.multipliedBy(3))
+        await().atMost(TestServer.WAIT_MAX.multipliedBy(3))
                 .until(() -> {
                     if (cluster.tryRun(destroy).exitCode() == 0) {
                         return true;
@@ -99,7 +99,7 @@ class TopicPrefixIT {
         assertThat(FileKeyProvider.open(cluster.keyFile()).isDestroyed(old)).isTrue();
         // Processes reload the key file within half a second.
         await().during(Duration.ofSeconds(1))
-                .atMost(DevProcess.WAIT_MAX)
+                .atMost(TestServer.WAIT_MAX)
                 .ignoreExceptions()
                 .until(() -> bucket.keys().size() == SIZES.size());
     }

@@ -15,11 +15,10 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.hash.Blake3;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,8 +37,8 @@ final class AuditScenario {
     private static final String NODE = "dc2-n2";
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
 
-    private final TestCluster cluster;
-    private final Path data;
+    private final SeparateRoles cluster;
+
     private final String bucket;
 
     /**
@@ -47,9 +46,9 @@ final class AuditScenario {
      *
      * @param bucket a bucket with one single-chunk object
      */
-    AuditScenario(TestCluster cluster, Path data, String bucket) {
+    AuditScenario(SeparateRoles cluster, String bucket) {
         this.cluster = cluster;
-        this.data = data;
+
         this.bucket = bucket;
     }
 
@@ -64,8 +63,8 @@ final class AuditScenario {
         String upload = objects.startUpload("begun", 1 << 20);
         assertThat(upload).isNotEmpty();
         awaitCleanAudit();
-        cluster.roles().stop("repair");
-        cluster.stopNode(NODE);
+        cluster.stop("repair");
+        cluster.stop(NODE);
         List<ShardId> stored = shards();
         assertThat(stored).as("one shard of the object and one of the part").hasSize(2);
         ShardId removed = stored.get(0);
@@ -73,7 +72,7 @@ final class AuditScenario {
         ShardId stray = new ShardId(new ChunkId(new StreamId(UUID.randomUUID()), 0), 3);
         tamper(removed, stray);
         loseAcknowledgement(unacknowledged);
-        cluster.startNode(NODE);
+        cluster.start(NODE);
         cluster.awaitHealthy(14);
 
         assertThat(verify())
@@ -83,7 +82,7 @@ final class AuditScenario {
                         "incomplete " + unacknowledged.chunk(),
                         "shard-uncounted " + stray + " on " + NODE);
 
-        cluster.roles().start("repair");
+        cluster.start("repair");
         awaitCleanAudit();
         assertThat(verify("--bucket", bucket)).isEmpty();
     }
@@ -109,8 +108,7 @@ final class AuditScenario {
     }
 
     private ShardEngine engine() {
-        return ShardEngine.open(
-                cluster.roles().nodeDirectory(NODE), EngineConfig.ofCapacity(4L << 30));
+        return ShardEngine.open(cluster.nodeDirectory(NODE), EngineConfig.ofCapacity(4L << 30));
     }
 
     /** Makes the log look as if the node had never acknowledged the shard. */
@@ -126,6 +124,6 @@ final class AuditScenario {
     }
 
     private List<String> verify(String... options) throws IOException {
-        return new VerifyRunner(data).differences(options);
+        return new VerifyRunner(cluster).differences(options);
     }
 }

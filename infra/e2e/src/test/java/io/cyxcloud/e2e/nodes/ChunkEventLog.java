@@ -16,12 +16,10 @@ import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -80,40 +78,6 @@ final class ChunkEventLog {
                 .toList();
     }
 
-    /** Returns how often the chunks of clients' objects have been reported as degraded. */
-    long degradedEventCount() {
-        return read(Topics.CHUNK_EVENTS).stream()
-                .filter(event -> event instanceof ChunkDegraded && !isBackup(event.chunk()))
-                .count();
-    }
-
-    /** Waits for more such events. Repair may already have overtaken them. */
-    void awaitMoreDegradedEvents(long count, String description) {
-        Awaitility.await(description)
-                .atMost(EVENT_TIMEOUT)
-                .until(() -> degradedEventCount() > count);
-    }
-
-    /** Returns the number of backup chunks that were placed, but have not reached their quorum. */
-    int unfinishedBackupChunkCount() {
-        Set<ChunkId> chunks = new HashSet<>();
-        for (var event : read(Topics.PLACEMENTS)) {
-            if (event instanceof ChunkPlaced && isBackup(event.chunk())) {
-                chunks.add(event.chunk());
-            }
-        }
-        for (ChunkEvent event : read(Topics.CHUNK_EVENTS)) {
-            if (!(event instanceof QuorumMissing)) {
-                chunks.remove(event.chunk());
-            }
-        }
-        return chunks.size();
-    }
-
-    private static boolean isBackup(ChunkId chunk) {
-        return SystemBucket.owns(chunk.stream());
-    }
-
     /** Waits until the latest event of at least one chunk matches the condition. */
     void awaitAny(Set<ChunkId> chunks, String description, Predicate<ChunkEvent> condition) {
         Awaitility.await(description)
@@ -132,43 +96,6 @@ final class ChunkEventLog {
                     Map<ChunkId, ChunkEvent> last = last();
                     return chunks.stream().allMatch(chunk -> condition.test(last.get(chunk)));
                 });
-    }
-
-    /**
-     * Returns the event history of one incomplete chunk, or an empty string if all are complete.
-     */
-    String describeIncompleteChunk() {
-        return last().entrySet().stream()
-                .filter(entry -> !(entry.getValue() instanceof ChunkComplete))
-                .map(Map.Entry::getKey)
-                .findFirst()
-                .map(this::history)
-                .orElse("");
-    }
-
-    private String history(ChunkId chunk) {
-        StringBuilder lines = new StringBuilder();
-        List<Topic<?>> topics =
-                List.of(
-                        Topics.PLACEMENTS,
-                        Topics.SHARD_EVENTS,
-                        Topics.CHUNK_EVENTS,
-                        Topics.REPAIR_COMMANDS,
-                        Topics.REPAIR_EVENTS,
-                        Topics.NODE_COMMANDS);
-        for (Topic<?> topic : topics) {
-            EventTail<?> tail = new EventTail<>(log, topic, EventTail.From.BEGINNING);
-            try {
-                tail.drain((_, timestampMs, event) -> {
-                    if (event.toString().contains(chunk.toString())) {
-                        lines.append(timestampMs).append(' ').append(event).append('\n');
-                    }
-                });
-            } finally {
-                tail.closeIdle();
-            }
-        }
-        return lines.toString();
     }
 
     private Set<ChunkId> complete() {

@@ -10,8 +10,9 @@ import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.testkit.cluster.FakeOtlpCollector;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
+import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -43,15 +44,15 @@ class DamageIT {
             throws Exception {
         Path data = directory.resolve("data");
         try (FakeOtlpCollector collector = new FakeOtlpCollector();
-                TestCluster cluster =
-                        TestCluster.start(
+                SeparateRoles cluster =
+                        SeparateRoles.start(
                                 data,
+                                Layout.FOUR_DATACENTERS,
                                 AuditScenario.SETTING,
                                 "traces.endpoint=" + collector.endpoint(),
                                 "traces.perMillion=1000000");
                 TestBucketClient objects = new TestBucketClient(cluster, "damage")) {
             objects.createBucket();
-            cluster.awaitHealthy(14);
             objects.put("victim", SIZE);
             KafkaAccess log = cluster.kafka();
             Awaitility.await("all shards stored")
@@ -60,7 +61,7 @@ class DamageIT {
                             count(log, Topics.SHARD_EVENTS, ShardEvent.ShardStored.class) == 14);
 
             for (String node : cluster.nodeNames().subList(0, 4)) {
-                flip(segment(cluster.roles().nodeDirectory(node)), PAYLOAD_BYTE);
+                flip(segment(cluster.nodeDirectory(node)), PAYLOAD_BYTE);
             }
             for (int round = 0; round < 3; round++) {
                 assertThat(objects.get("victim"))
@@ -76,7 +77,7 @@ class DamageIT {
             new RepairTrace(collector).await(rebuilt(log).getFirst());
             assertThat(objects.get("victim")).isEqualTo(TestBucketClient.content("victim", SIZE));
 
-            AuditScenario audit = new AuditScenario(cluster, data, "damage");
+            AuditScenario audit = new AuditScenario(cluster, "damage");
             // The deep audit finds and reports the corruption that no read touched.
             audit.awaitCleanAudit();
             assertThat(count(log, Topics.SHARD_EVENTS, ShardCorrupt.class))

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -26,12 +25,12 @@ final class DatacenterLossScenario {
 
     private static final Duration WAIT_MAX = Duration.ofSeconds(90);
 
-    private final TestCluster cluster;
+    private final SeparateRoles cluster;
     private final StatusCommandRunner status;
 
-    DatacenterLossScenario(TestCluster cluster, Path data) {
+    DatacenterLossScenario(SeparateRoles cluster) {
         this.cluster = cluster;
-        this.status = new StatusCommandRunner(data);
+        this.status = new StatusCommandRunner(cluster);
     }
 
     /**
@@ -81,7 +80,7 @@ final class DatacenterLossScenario {
 
     private Callable<Void> stopping(String node) {
         return () -> {
-            cluster.stopNode(node);
+            cluster.stop(node);
             return null;
         };
     }

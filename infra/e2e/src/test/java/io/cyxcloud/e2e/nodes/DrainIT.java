@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
+import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -32,9 +33,10 @@ class DrainIT {
 
     @Test
     void drainedNodeCanBePoweredOffWithoutLoss(@TempDir Path directory) throws Exception {
-        try (TestCluster cluster =
-                        TestCluster.start(
+        try (SeparateRoles cluster =
+                        SeparateRoles.start(
                                 directory.resolve("data"),
+                                Layout.FOUR_DATACENTERS,
                                 "placement.drainMin=5s",
                                 "ingest.chunkSize=1MiB",
                                 "repair.reencodeAfter=1s",
@@ -43,7 +45,6 @@ class DrainIT {
                 TestBucketClient objects = new TestBucketClient(cluster, "drained")) {
             NodeCommandRunner operator = new NodeCommandRunner(cluster);
             objects.createBucket();
-            cluster.awaitHealthy(14);
             put(objects, "geo/1", ONE_CHUNK, "GEO");
             put(objects, "geo/3", NINE_CHUNKS, "GEO");
             put(objects, "compact/3", NINE_CHUNKS, "COMPACT");
@@ -80,7 +81,7 @@ class DrainIT {
 
             assertThat(operator.node("remove", "dc1-n1")).isEqualTo(1);
             assertThat(operator.output()).contains("is still running");
-            cluster.stopNode("dc1-n1");
+            cluster.stop("dc1-n1");
             written.forEach((key, size) ->
                     assertThat(objects.get(key))
                             .as(key)

@@ -8,8 +8,9 @@ import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
+import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,12 +35,10 @@ class LocalClassIT {
     @Test
     void rebuildsLostShardsFromLocalGroup(@TempDir Path directory) throws Exception {
         Path data = directory.resolve("data");
-        try (TestCluster cluster =
-                        TestCluster.start(
-                                data, "dev.nodes=17", "dev.datacenters=3", "repair.grace=1s");
+        try (SeparateRoles cluster =
+                        SeparateRoles.start(data, Layout.ofNodes(17, 3), "repair.grace=1s");
                 TestBucketClient objects = new TestBucketClient(cluster, "local")) {
             objects.createBucket();
-            cluster.awaitHealthy(17);
             objects.put("a", ONE_CHUNK, "LOCAL");
             ChunkEventLog chunkEvents = new ChunkEventLog(cluster);
             Set<ChunkId> chunks = chunkEvents.placed("LOCAL");
@@ -47,7 +46,7 @@ class LocalClassIT {
 
             ChunkPlaced first = chunkEvents.placements("LOCAL").getFirst();
             NodeId victim = first.nodes().getFirst();
-            cluster.stopNode(victim.value());
+            cluster.stop(victim.value());
             assertReadable(objects); // Read immediately, before the failure is detected.
             chunkEvents.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
             chunkEvents.await(
@@ -65,7 +64,7 @@ class LocalClassIT {
                         assertThat(moved.sources()).isEqualTo(sources(moved.shard().index()));
                     });
             assertReadable(objects);
-            new DatacenterLossScenario(cluster, data).run(objects, victim.value());
+            new DatacenterLossScenario(cluster).run(objects, victim.value());
         }
     }
 

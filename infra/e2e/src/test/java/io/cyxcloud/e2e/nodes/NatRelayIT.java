@@ -2,8 +2,9 @@ package io.cyxcloud.e2e.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.testkit.cluster.SeparateRoles;
+import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,8 +22,11 @@ class NatRelayIT {
         assertThat(NatNamespace.isSupported())
                 .as("needs the packages iproute2 and iptables")
                 .isTrue();
-        try (TestCluster cluster =
-                        TestCluster.start(directory.resolve("data"), "net.transport=quic");
+        try (SeparateRoles cluster =
+                        SeparateRoles.start(
+                                directory.resolve("data"),
+                                Layout.FOUR_DATACENTERS,
+                                "net.transport=quic");
                 NatNamespace namespace = NatNamespace.create();
                 UnreachableNode node =
                         new UnreachableNode(cluster, cluster.directory(), namespace);

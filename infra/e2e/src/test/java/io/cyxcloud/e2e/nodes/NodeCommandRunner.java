@@ -20,13 +20,12 @@ final class NodeCommandRunner {
     /** Returns the exit status. */
     int node(String... arguments) {
         output.getBuffer().setLength(0);
-        CommandLine line = CyxCloud.commandLine();
+        CommandLine line = CyxCloud.commandLineFor("node");
         line.setOut(new PrintWriter(output, true));
         line.setErr(new PrintWriter(output, true));
         List<String> all = new ArrayList<>(List.of("node"));
         all.addAll(List.of(arguments));
-        all.add("--data");
-        all.add(cluster.directory().toString());
+        all.add(cluster.option());
         return line.execute(all.toArray(String[]::new));
     }
 

@@ -10,14 +10,17 @@ import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
+import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.testkit.cluster.TestServer;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,27 +42,31 @@ class NodeLossIT {
 
     @Test
     void readsSurviveFourNodesAndWritesThree(@TempDir Path directory) throws Exception {
-        try (TestCluster cluster =
-                        TestCluster.start(
+        try (SeparateRoles cluster =
+                        SeparateRoles.start(
                                 directory.resolve("data"),
+                                Layout.FOUR_DATACENTERS,
                                 "repair.grace=" + GRACE_MS + "ms",
                                 "ingest.chunkSize=1MiB");
                 TestBucketClient objects = new TestBucketClient(cluster, "losses")) {
             objects.createBucket();
-            cluster.awaitHealthy(14);
             write(objects, "all");
             ChunkEventLog chunkEvents = new ChunkEventLog(cluster);
             Set<ChunkId> chunks = chunkEvents.awaitComplete(1 + 9);
-            StatusCommandRunner screen = new StatusCommandRunner(directory.resolve("data"));
-            JsonNode initial = screen.fetch();
-            assertThat(initial.get("state").asText()).as(initial.toString()).isEqualTo("healthy");
+            StatusCommandRunner screen = new StatusCommandRunner(cluster);
+            JsonNode initial =
+                    Awaitility.await("the nodes to confirm their shards")
+                            .atMost(TestServer.WAIT_MAX)
+                            .until(
+                                    screen::fetch,
+                                    status -> status.get("state").asText().equals("healthy"));
             assertThat(initial.get("redundancy").get("fullyRedundant").asInt())
                     .isEqualTo(chunks.size());
             // One whole datacenter and one more node.
             List<String> victims = List.of("dc1-n1", "dc1-n2", "dc1-n3", "dc1-n4", "dc4-n3");
 
             for (String victim : victims.subList(0, 3)) {
-                cluster.stopNode(victim);
+                cluster.stop(victim);
             }
             readAll(objects); // Read immediately, before the failures are detected.
             write(objects, "unnoticed");
@@ -67,7 +74,7 @@ class NodeLossIT {
             write(objects, "eleven");
             readAll(objects);
 
-            cluster.stopNode(victims.get(3));
+            cluster.stop(victims.get(3));
             readAll(objects);
             cluster.awaitHealthy(10);
             for (int size : new int[] {INLINE, ONE_CHUNK, NINE_CHUNKS}) {
@@ -91,7 +98,7 @@ class NodeLossIT {
             assertThat(withTen.get("redundancy").get("lost").asInt()).isZero();
             assertThat(objects.keys()).containsExactlyInAnyOrderElementsOf(written.keySet());
 
-            cluster.stopNode(victims.get(4));
+            cluster.stop(victims.get(4));
             cluster.awaitHealthy(9);
             S3Exception unreadable =
                     TestBucketClient.rejection(() -> objects.get("all/" + ONE_CHUNK));
@@ -106,11 +113,11 @@ class NodeLossIT {
             assertThat(screen.fetch().get("redundancy").get("lost").asInt())
                     .isGreaterThanOrEqualTo(chunks.size());
 
-            cluster.startNode(victims.get(4));
+            cluster.start(victims.get(4));
             cluster.awaitHealthy(10);
             readAll(objects);
             for (String victim : victims.subList(0, 4)) {
-                cluster.startNode(victim);
+                cluster.start(victim);
             }
             cluster.awaitHealthy(14);
             chunkEvents.await(chunks, "fully redundant again", ChunkComplete.class::isInstance);
@@ -122,7 +129,7 @@ class NodeLossIT {
 
     /** Uses GEO, whose twelve shards leave two nodes free as repair targets. */
     private void assertLostShardsAreRebuilt(
-            TestCluster cluster, TestBucketClient objects, ChunkEventLog chunkEvents)
+            SeparateRoles cluster, TestBucketClient objects, ChunkEventLog chunkEvents)
             throws Exception {
         for (int size : new int[] {ONE_CHUNK, NINE_CHUNKS}) {
             objects.put("geo/" + size, size, "GEO");
@@ -132,9 +139,9 @@ class NodeLossIT {
         chunkEvents.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
 
         long stoppedMs = System.currentTimeMillis();
-        cluster.stopNode("dc1-n2");
+        cluster.stop("dc1-n2");
         chunkEvents.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
-        cluster.startNode("dc1-n2");
+        cluster.start("dc1-n2");
         chunkEvents.await(
                 chunks, "fully redundant after the node returns", ChunkComplete.class::isInstance);
         // Normally there are no repairs, unless the node took longer than the grace period to
@@ -144,7 +151,8 @@ class NodeLossIT {
                 .allMatch(isAfterGrace(stoppedMs));
 
         long stoppedAgainMs = System.currentTimeMillis();
-        cluster.stopNode("dc1-n3");
+        cluster.stop("dc1-n3");
+        readAll(objects);
         chunkEvents.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
         chunkEvents.await(
                 chunks, "fully redundant without the node", ChunkComplete.class::isInstance);

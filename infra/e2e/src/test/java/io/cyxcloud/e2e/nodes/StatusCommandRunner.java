@@ -6,9 +6,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine;
 
@@ -16,18 +16,18 @@ import picocli.CommandLine;
 final class StatusCommandRunner {
     private static final List<String> STATES = List.of("healthy", "degraded", "unavailable");
 
-    private final Path data;
+    private final TestCluster cluster;
 
-    StatusCommandRunner(Path data) {
-        this.data = data;
+    StatusCommandRunner(TestCluster cluster) {
+        this.cluster = cluster;
     }
 
     /** Returns the JSON status, and asserts that the exit code matches its state. */
     JsonNode fetch() throws JsonProcessingException {
         StringWriter out = new StringWriter();
-        CommandLine line = CyxCloud.commandLine();
+        CommandLine line = CyxCloud.commandLineFor("status");
         line.setOut(new PrintWriter(out));
-        int exit = line.execute("status", "--json", "--data", data.toString());
+        int exit = line.execute("status", "--json", cluster.option());
         JsonNode status = Json.MAPPER.readTree(out.toString());
         assertThat(exit).as(out.toString()).isEqualTo(STATES.indexOf(status.get("state").asText()));
         return status;

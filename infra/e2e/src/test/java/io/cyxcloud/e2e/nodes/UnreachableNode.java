@@ -6,19 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cyxcloud.e2e.support.ShortLivedJvmFlags;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.pki.CertificateAuthority;
-import io.cyxcloud.server.process.ChildProcess;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.ShardClientConfig;
-import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.testkit.cluster.CommandProcess;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import io.cyxcloud.testkit.cluster.TestPorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -26,7 +23,6 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -42,61 +38,44 @@ final class UnreachableNode implements AutoCloseable {
     /** A gateway tries QUIC for one second before it reaches the node. */
     private static final int OBJECTS_MAX = 200;
 
-    private final TestCluster cluster;
-    private final Path data;
+    private final SeparateRoles cluster;
+
     private final NatNamespace namespace;
     private final NodeEndpoint relayEndpoint;
     private final AutoCloseable relay;
-    private final ChildProcess process;
+    private final CommandProcess process;
 
-    UnreachableNode(TestCluster cluster, Path data, NatNamespace namespace) throws Exception {
+    UnreachableNode(SeparateRoles cluster, Path data, NatNamespace namespace) throws Exception {
         this.cluster = cluster;
-        this.data = data;
+
         this.namespace = namespace;
         this.relayEndpoint = new NodeEndpoint("127.0.0.1", TestPorts.next());
         this.relay =
                 RoleKind.RELAY.start(
-                        configFor(PeerRole.RELAY, "r1")
+                        cluster.configuration(PeerRole.RELAY, "r1")
                                 .set("relay.port", String.valueOf(relayEndpoint.port()), ORIGIN)
                                 .load(),
                         _ -> {});
         Path directory = data.resolve("joined").resolve(ID.value());
-        Path file = directory.resolve("node.yaml");
+
         Files.createDirectories(directory);
-        Files.writeString(
-                file,
-                configFor(PeerRole.NODE, ID.value())
+        ConfigLoader config =
+                cluster.configuration(PeerRole.NODE, ID.value())
                         .set("node.id", ID.value(), ORIGIN)
                         .set("node.datacenter", "home", ORIGIN)
                         .set("node.relays", relayEndpoint.toString(), ORIGIN)
                         .set("node.dataDir", directory.resolve("shards").toString(), ORIGIN)
                         .set("node.capacity", "4GiB", ORIGIN)
                         // The namespace has no loopback interface of its own.
-                        .set("metrics.host", "0.0.0.0", ORIGIN)
-                        .toYaml());
+                        .set("metrics.host", "0.0.0.0", ORIGIN);
         this.process =
                 namespace.within(() ->
-                        ChildProcess.start(
-                                new ChildProcess.Spec(
-                                        ID.value(),
-                                        ShortLivedJvmFlags.flags(RoleKind.NODE),
-                                        List.of("node", "--config", file.toString()),
-                                        directory.resolve("node.log"),
-                                        directory.resolve("node.pid"))));
-    }
-
-    private ConfigLoader configFor(PeerRole role, String name) throws IOException {
-        TlsFiles tls = certificate(role, name);
-        return cluster.roles()
-                .configuration(cluster.nodeNames().getFirst())
-                .set("tls.certificate", tls.certificate().toString(), ORIGIN)
-                .set("tls.key", tls.key().toString(), ORIGIN)
-                .set("metrics.targetFile", "", ORIGIN);
-    }
-
-    private TlsFiles certificate(PeerRole role, String name) throws IOException {
-        return CertificateAuthority.openOrCreate(data.resolve("pki"), Clock.systemUTC())
-                .issueIfAbsent(new PeerIdentity(role, name), List.of());
+                        CommandProcess.role(
+                                directory,
+                                "node",
+                                RoleKind.NODE,
+                                config,
+                                ShortLivedJvmFlags.FLAGS));
     }
 
     /** Writes objects until the node stores a shard, then verifies its shards. */
@@ -114,7 +93,8 @@ final class UnreachableNode implements AutoCloseable {
 
         try (ShardClient client =
                 new ShardClient(
-                        ShardClientConfig.standard(), certificate(PeerRole.OPERATOR, "local"))) {
+                        ShardClientConfig.standard(),
+                        cluster.configuration(PeerRole.OPERATOR).load().tls().files())) {
             int count = 0;
             List<ShardPage.Entry> stored = List.of();
             while (stored.isEmpty() && count < OBJECTS_MAX) {

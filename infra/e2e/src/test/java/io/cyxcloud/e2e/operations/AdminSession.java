@@ -23,7 +23,7 @@ import org.awaitility.core.ThrowingRunnable;
 /** The admin API and a blocking S3 client of a cluster, as root. */
 record AdminSession(AdminClient admin, RemoteStore store, RawS3Client s3) implements AutoCloseable {
     static AdminSession open(TestCluster cluster) throws InterruptedException {
-        RootCredentials root = cluster.roles().credentials();
+        RootCredentials root = cluster.root();
         var signer =
                 new RequestSigner(
                         root.accessKey(),

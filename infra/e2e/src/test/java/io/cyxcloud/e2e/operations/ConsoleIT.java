@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.e2e.support.ConsoleClient;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,11 +33,11 @@ class ConsoleIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int ONE_CHUNK = 3 << 20;
 
-    private final TestCluster cluster;
+    private final MachineCluster cluster;
     private final S3AsyncClient s3;
     private final String bucket;
 
-    ConsoleIT(TestCluster cluster, TestBucketClient objects) {
+    ConsoleIT(MachineCluster cluster, TestBucketClient objects) {
         this.cluster = cluster;
         this.s3 = objects.client();
         this.bucket = objects.name();

@@ -17,9 +17,10 @@ import io.cyxcloud.server.admin.api.AdminClient;
 import io.cyxcloud.server.admin.share.ShareApi;
 import io.cyxcloud.server.config.sections.KeySection;
 import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -40,11 +41,11 @@ class ConsoleS3IT {
     private static final List<String> KEYS =
             List.of("..", "a/../b", "./c", "d//e", "f+g %2F?#&;.txt", "é/☃");
 
-    private final TestCluster cluster;
+    private final MachineCluster cluster;
     private final TestBucketClient objects;
     private final ConsoleClient console;
 
-    ConsoleS3IT(TestCluster cluster, TestBucketClient objects) throws Exception {
+    ConsoleS3IT(MachineCluster cluster, TestBucketClient objects) throws Exception {
         this.cluster = cluster;
         this.objects = objects;
         this.console = new ConsoleClient(cluster);
@@ -119,14 +120,16 @@ class ConsoleS3IT {
     @Test
     void aLinkEndsWithItsTemporaryKey() throws Exception {
         objects.put("shared", "content".getBytes(UTF_8));
-        RootCredentials root = cluster.roles().credentials();
+        RootCredentials root = cluster.root();
         String secret = "temporary";
         long expiresMs = (System.currentTimeMillis() / 1_000 + 900) * 1_000;
         String token =
                 new SessionTokens(
                                 new SecretCipher(
                                         KeySection.openExisting(
-                                                cluster.roles().operatorConfig().load().ingest())))
+                                                cluster.configuration(PeerRole.OPERATOR)
+                                                        .load()
+                                                        .ingest())))
                         .encrypt(
                                 "ASIATEST",
                                 new SessionToken(

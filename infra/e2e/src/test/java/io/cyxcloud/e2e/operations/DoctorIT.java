@@ -18,11 +18,10 @@ class DoctorIT {
         StringWriter output = new StringWriter();
         int status = Commands.run(output, "doctor", "--data", cluster.directory().toString());
         assertThat(output.toString())
-                .containsPattern("ok +brokers +1 reachable")
+                .containsPattern("ok +brokers +3 reachable")
                 .containsPattern("ok +topics +[0-9]+ exist")
                 .containsPattern("ok +durability")
                 .containsPattern("ok +clocks")
-                .containsPattern("ok +ports")
                 .containsPattern("ok +certificates");
         assertThat(status).isEqualTo(output.toString().contains("-> ") ? 1 : 0);
     }

@@ -3,7 +3,6 @@ package io.cyxcloud.e2e.operations;
 import static io.cyxcloud.e2e.support.GatewayMetricsProbe.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.e2e.support.GatewayMetricsProbe;
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -11,9 +10,9 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.admin.replication.ReplicationApi;
 import io.cyxcloud.server.metrics.DeployedQuery;
 import io.cyxcloud.server.metrics.Exposition;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -41,17 +40,17 @@ class MetricsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final KafkaAccess kafka;
-    private final TestCluster cluster;
+    private final MachineCluster cluster;
     private final S3AsyncClient s3;
     private final String bucket;
     private final String address;
 
-    MetricsIT(TestCluster cluster, TestBucketClient objects) throws IOException {
+    MetricsIT(MachineCluster cluster, TestBucketClient objects) throws IOException {
         this.kafka = cluster.kafka();
         this.cluster = cluster;
         this.s3 = objects.client();
         this.bucket = objects.name();
-        this.address = GatewayMetricsProbe.address(cluster.directory());
+        this.address = cluster.metricsAddress();
     }
 
     @Test

@@ -10,9 +10,9 @@ import io.cyxcloud.server.admin.api.AdminClient;
 import io.cyxcloud.server.admin.identity.PolicyApi;
 import io.cyxcloud.server.admin.identity.UserApi;
 import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Gatherers;
@@ -30,12 +30,12 @@ import software.amazon.awssdk.auth.credentials.AwsCredentials;
 class RemoteAdminIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final TestCluster cluster;
+    private final MachineCluster cluster;
     private final TestBucketClient objects;
     private final String bucket;
     private final AwsCredentials root;
 
-    RemoteAdminIT(TestCluster cluster, TestBucketClient objects) {
+    RemoteAdminIT(MachineCluster cluster, TestBucketClient objects) {
         this.cluster = cluster;
         this.objects = objects;
         this.bucket = objects.name();

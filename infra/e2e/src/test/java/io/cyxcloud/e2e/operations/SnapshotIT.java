@@ -22,6 +22,7 @@ import io.cyxcloud.server.migration.core.ListedKeyVersion;
 import io.cyxcloud.server.s3client.http.RawS3Client;
 import io.cyxcloud.server.s3client.http.S3Request;
 import io.cyxcloud.server.snapshot.SnapshotSchedule;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
@@ -230,7 +231,7 @@ class SnapshotIT {
     @Test
     void aScheduleKeepsTheNewestAndLocksThem() throws Exception {
         snapshot("manual");
-        CyxConfig config = cluster.roles().configuration("placement").load();
+        CyxConfig config = cluster.configuration(PeerRole.PLACEMENT).load();
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
             Metadata metadata = context.metadata(config);
             BucketRow row = metadata.bucket(bucket).orElseThrow();

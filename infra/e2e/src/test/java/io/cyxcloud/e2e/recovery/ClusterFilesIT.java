@@ -11,6 +11,7 @@ import io.cyxcloud.server.clusterfiles.ClusterFiles;
 import io.cyxcloud.server.clusterfiles.NodeFiles;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.Seeds;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestCluster;
@@ -33,7 +34,7 @@ final class ClusterFilesIT {
 
     @Test
     void storesRewritesAndPurgesFiles(TestCluster cluster) throws Exception {
-        CyxConfig config = cluster.roles().configuration("placement").load();
+        CyxConfig config = cluster.configuration(PeerRole.PLACEMENT).load();
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {});
                 ClusterFiles files = ClusterFiles.open(config, context, context.metadata(config))) {
             Metadata metadata = context.metadata(config);

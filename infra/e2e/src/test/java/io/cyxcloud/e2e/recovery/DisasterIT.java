@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.cli.CyxCloud;
-import io.cyxcloud.cli.dev.DevDirectory;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.topic.Topics;
@@ -15,9 +14,11 @@ import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.server.backup.BackupStore;
 import io.cyxcloud.server.clusterfiles.NodeFiles;
 import io.cyxcloud.server.clusterfiles.OfflineDisks;
+import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.run.MachineOptions;
 import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.testkit.cluster.Commands;
-import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.tools.restore.RestorePlanner;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -60,7 +61,7 @@ class DisasterIT {
                         String.valueOf(OBJECTS),
                         "--json",
                         "--set",
-                        "dev.nodeCapacity=4GiB");
+                        "node.capacity=4GiB");
         assertThat(status).as("%s%s", err, out).isZero();
         JsonNode report = Json.MAPPER.readTree(out.toString());
         LOG.info("{}", report);
@@ -69,29 +70,30 @@ class DisasterIT {
         assertThat(Commands.output("log", "verify", "--from", scratch.resolve("export").toString()))
                 .contains("intact: a checkpoint and", "complete as of");
 
-        Path data = scratch.resolve("data");
-        DirectoryTree.delete(data.resolve("broker"));
-        assertThatThrownBy(() -> TestCluster.start(data))
-                .hasMessageContaining("log recover --data");
-        assertThat(
-                        Commands.output(
-                                "log",
-                                "recover",
-                                "--data",
-                                data.toString(),
-                                "--set",
-                                "dev.javaFlags=-XX:TieredStopAtLevel=1"))
+        List<Disk> disks =
+                MachineOptions.disksIn(scratch.resolve("data"), 4).stream()
+                        .map(path -> Disk.in(path).orElseThrow())
+                        .toList();
+        List<String> recover = new ArrayList<>(List.of("log", "recover"));
+        for (Disk disk : disks) {
+            DirectoryTree.delete(disk.log());
+            recover.add(disk.root().toString());
+        }
+        assertThatThrownBy(() -> MachineCluster.start(scratch.resolve("data"), disks.size()))
+                .hasMessageContaining("log recover");
+        assertThat(Commands.output(recover.toArray(String[]::new)))
                 .contains("of log 000001-", "recovery point: ");
-        assertEpochsIncrease(data);
+        assertEpochsIncrease(disks);
     }
 
     /** Reads the checkpoint that the cluster wrote after its recovery. */
-    private static void assertEpochsIncrease(Path data) throws IOException {
+    private static void assertEpochsIncrease(List<Disk> all) throws IOException {
         AvroCodec<ClusterMap> codec = AvroCodec.forEvents(ClusterMap.class);
         List<Long> epochs = new ArrayList<>();
-        try (OfflineDisks disks = OfflineDisks.open(List.of(data.resolve("nodes")), LOG::info)) {
+        try (OfflineDisks disks =
+                OfflineDisks.open(all.stream().map(Disk::shards).toList(), LOG::info)) {
             BackupStore backup =
-                    NodeFiles.ofDisks(disks, FileKeyProvider.open(DevDirectory.keyFile(data)));
+                    NodeFiles.ofDisks(disks, FileKeyProvider.open(all.getFirst().keyFile()));
             RestorePlanner.choose(backup, null, LOG::info)
                     .readRecords(record -> {
                         if (record.topic().equals(Topics.CLUSTER_MAP.baseName())

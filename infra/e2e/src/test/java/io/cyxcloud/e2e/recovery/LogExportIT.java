@@ -8,6 +8,7 @@ import io.cyxcloud.server.backup.BackupStore;
 import io.cyxcloud.server.backup.DirectoryBackupStore;
 import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestCluster;
@@ -43,8 +44,8 @@ class LogExportIT {
 
     @Test
     void exportsLogToBucketAndDirectory() throws IOException, InterruptedException {
-        CyxConfig.Kafka kafka = cluster.roles().operatorConfig().load().kafka();
-        var root = cluster.roles().credentials();
+        CyxConfig.Kafka kafka = cluster.configuration(PeerRole.OPERATOR).load().kafka();
+        var root = cluster.root();
         try (S3Bucket bucket =
                 new S3Bucket(
                         cluster.endpoint(),

@@ -21,8 +21,9 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
+import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +77,7 @@ class LostTailIT {
     private Path data;
     private Path report;
     private BrokerLogFiles files;
-    private TestCluster cluster;
+    private SeparateRoles cluster;
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
@@ -136,9 +137,9 @@ class LostTailIT {
                             () -> assertThatCode(alice::createBucket).doesNotThrowAnyException());
             putAll(objects, NEW_BYTES);
             awaitCommitted(2 * OBJECTS);
-            cluster.roles().stop("broker");
+            cluster.stop("broker");
             files.truncate(before);
-            cluster.roles().start("broker");
+            cluster.start("broker");
 
             awaitAlert();
             await("reads from the stores that are ahead of the log")
@@ -172,9 +173,9 @@ class LostTailIT {
         }
         await("the chunk folds to commit")
                 .until(() -> chunksWithEvents(startedMs).size() >= OBJECTS);
-        cluster.roles().stop("broker");
+        cluster.stop("broker");
         files.truncate(before);
-        cluster.roles().start("broker");
+        cluster.start("broker");
 
         assertThat(awaitAlert()).contains("cyx.placements");
         assertThat(reconcile()).contains("lost placements");
@@ -200,7 +201,7 @@ class LostTailIT {
     @Test
     @Order(5)
     @Tag("long")
-    void anInterruptedReconciliationIsFinishedAtStartupAndDeletionResumes() throws Exception {
+    void anInterruptedReconciliationIsRepeatedAndDeletionResumes() throws Exception {
         long interruptedAt;
         try (EventLog log = new EventLog(kafka(), "test", EventLog.Limits.LOW_LATENCY)) {
             byte[] key = RecordKeys.ofText("test");
@@ -219,16 +220,13 @@ class LostTailIT {
                             .get()
                             .offset();
         }
-        cluster.close();
-        startCluster();
-
-        awaitHealthy();
+        reconcile();
         assertIntegrityTopicIsTruncated(interruptedAt);
         GarbageChecker garbage = new GarbageChecker(kafka());
         await("old and lost versions to be deleted").until(garbage::isCollected);
         garbage.assertNothingLiveWasDeleted();
         assertAllHave(NEW_BYTES);
-        assertThat(new VerifyRunner(data).differences("--deep")).isEmpty();
+        assertThat(new VerifyRunner(cluster).differences("--deep")).isEmpty();
         run(0, "log", "export", "--to", data.resolve("export").toString());
     }
 
@@ -242,15 +240,17 @@ class LostTailIT {
             putAll(objects, OTHER_BYTES);
             Map<Path, Long> before = files.sizes("cyx.object-commands");
             putAll(objects, OLD_BYTES);
+            // The log also loses the deletion of the backup files that this checkpoint replaces.
+            run(0, "log", "checkpoint");
             Map<TopicPartition, RecordsToDelete> truncated = new HashMap<>();
             try (LogReader log = new LogReader(cluster.kafka(), Map.of())) {
                 log.beginningOffsets(log.partitions(Topics.OBJECT_COMMANDS.name()))
                         .forEach((p, start) ->
                                 truncated.put(p, RecordsToDelete.beforeOffset(start)));
             }
-            cluster.roles().stop("broker");
+            cluster.stop("broker");
             files.truncate(before);
-            cluster.roles().start("broker");
+            cluster.start("broker");
             // A killed broker forgets the deletions of its last minute.
             try (Admin admin = Admin.create(cluster.kafka().with(Map.of()))) {
                 var _ = admin.deleteRecords(truncated).all().get();
@@ -258,7 +258,8 @@ class LostTailIT {
         }
         awaitAlert();
 
-        // A periodic backup step may have saved the lost commands.
+        assertThat(run(1, "log", "reconcile", "--yes"))
+                .contains("the backup has records that cyx.object-commands");
         assertThat(reconcile("--accept-loss")).contains("continuing from checkpoints/");
         assertAllHave(OTHER_BYTES);
         run(0, "log", "checkpoint");
@@ -268,23 +269,6 @@ class LostTailIT {
         String export = data.resolve("export").toString();
         assertThat(run(0, "log", "export", "--to", export)).contains("copying checkpoint");
         assertThat(Commands.output("log", "verify", "--from", export)).contains("a checkpoint");
-    }
-
-    @Test
-    @Order(7)
-    void recordsThatOnlyTheBackupHasAreNotDiscarded() throws Exception {
-        Map<Path, Long> before = files.sizes("cyx.object-commands");
-        try (TestBucketClient objects = objects()) {
-            putAll(objects, NEW_BYTES);
-        }
-        run(0, "log", "checkpoint");
-        cluster.roles().stop("broker");
-        files.truncate(before);
-        cluster.roles().start("broker");
-
-        awaitAlert();
-        assertThat(run(1, "log", "reconcile", "--yes"))
-                .contains("the backup has records that cyx.object-commands");
     }
 
     private void assertIntegrityTopicIsTruncated(long interruptedAt) {
@@ -331,8 +315,9 @@ class LostTailIT {
 
     private void startCluster(boolean checkpoints) throws Exception {
         cluster =
-                TestCluster.start(
+                SeparateRoles.start(
                         data,
+                        Layout.ofNodes(4, 1),
                         "placement.horizon=" + HORIZON.toSeconds() + "s",
                         "log.checkpoints=" + checkpoints,
                         "ingest.lease=30s",
@@ -440,14 +425,14 @@ class LostTailIT {
 
     private String status() {
         StringWriter output = new StringWriter();
-        var _ = Commands.run(output, "status", "--data", data.toString());
+        var _ = Commands.run(output, "status", cluster.option());
         return output.toString();
     }
 
     private String run(int exitCode, String... arguments) {
         return Commands.output(
                 exitCode,
-                Stream.concat(Stream.of(arguments), Stream.of("--data", data.toString()))
+                Stream.concat(Stream.of(arguments), Stream.of(cluster.option()))
                         .toArray(String[]::new));
     }
 

@@ -3,10 +3,9 @@ package io.cyxcloud.e2e.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.cli.CyxCloud;
-import io.cyxcloud.cli.dev.DevDatabase;
-import io.cyxcloud.cli.dev.DevPorts;
-import io.cyxcloud.e2e.support.GatewayMetricsProbe;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -33,11 +32,11 @@ final class ProjectionScenario {
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
 
     private final Path data;
-    private final DevPorts ports;
+    private final MachineCluster cluster;
 
-    ProjectionScenario(Path data) {
-        this.data = data;
-        this.ports = DevPorts.read(data).orElseThrow();
+    ProjectionScenario(MachineCluster cluster) {
+        this.data = cluster.directory();
+        this.cluster = cluster;
     }
 
     /** Waits until the tables list exactly these keys and sizes for a bucket. */
@@ -74,7 +73,13 @@ final class ProjectionScenario {
     /** Runs the example consumer as its header comment describes. */
     void runExampleConsumer() throws Exception {
         String credentials =
-                Commands.output("pki", "analyst", "example", "--format=java", "--data=" + data);
+                Commands.output(
+                        "pki",
+                        "analyst",
+                        "example",
+                        "--format=java",
+                        cluster.option(),
+                        "--to=" + data);
         Path analyst = Files.writeString(data.resolve("analyst.properties"), credentials);
         Process consumer =
                 new ProcessBuilder(
@@ -89,8 +94,8 @@ final class ProjectionScenario {
                 new String(consumer.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(consumer.waitFor()).isZero();
         assertThat(printed.lines().toList())
-                .hasSize(14)
-                .allMatch(line -> line.matches("dc[1-4]-n[1-4] [1-9][0-9]*"));
+                .hasSameSizeAs(cluster.nodeNames())
+                .allMatch(line -> line.matches("m1-d\\d [1-9][0-9]*"));
     }
 
     /** Resets the tables while the projection is running. It must refill them. */
@@ -112,7 +117,7 @@ final class ProjectionScenario {
     }
 
     private String metrics() throws IOException {
-        URI address = URI.create("http://" + GatewayMetricsProbe.address(data) + "/metrics");
+        URI address = URI.create("http://" + cluster.metricsAddress() + "/metrics");
         try (InputStream in = address.toURL().openStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
@@ -122,7 +127,7 @@ final class ProjectionScenario {
         List<String> all = new ArrayList<>(List.of("projection"));
         all.addAll(List.of(arguments));
         StringWriter output = new StringWriter();
-        CommandLine line = CyxCloud.commandLine();
+        CommandLine line = CyxCloud.commandLineFor("projection");
         line.setOut(new PrintWriter(output, true));
         line.setErr(new PrintWriter(output, true));
         assertThat(line.execute(all.toArray(String[]::new))).as(output.toString()).isZero();
@@ -130,7 +135,7 @@ final class ProjectionScenario {
     }
 
     private String url() {
-        return DevDatabase.jdbcUrl(ports.database());
+        return cluster.configuration(PeerRole.OPERATOR).load().projection().jdbcUrl();
     }
 
     /** Runs a query and returns its first column. */

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.server.clusterfiles.ClusterFiles;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestCluster;
@@ -95,7 +96,7 @@ class SalvageIT {
                         BUCKET,
                         "--versions",
                         "--key-file",
-                        data.resolve("keys/master.key").toString(),
+                        cluster.secrets().keyFile().toString(),
                         "--data",
                         data.toString());
         assertThat(output)
@@ -130,7 +131,7 @@ class SalvageIT {
                 "--bucket",
                 FORK,
                 "--key-file",
-                data.resolve("keys/master.key").toString());
+                cluster.secrets().keyFile().toString());
         forked.forEach(
                 (key, body) -> assertThat(files.resolve(FORK).resolve(key)).hasBinaryContent(body));
     }
@@ -236,7 +237,7 @@ class SalvageIT {
 
     /** Copies the disks while they hold a backup of the log, which this cluster does not write. */
     private void copyDisksWithBackup() throws Exception {
-        CyxConfig config = cluster.roles().operatorConfig().load();
+        CyxConfig config = cluster.configuration(PeerRole.OPERATOR).load();
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {});
                 ClusterFiles files = ClusterFiles.open(config, context, context.metadata(config));
                 ExportSession export =
@@ -268,7 +269,7 @@ class SalvageIT {
     }
 
     private List<Path> diskFiles() throws IOException {
-        try (Stream<Path> tree = Files.walk(data.resolve("nodes"))) {
+        try (Stream<Path> tree = Files.walk(data)) {
             return tree.filter(Files::isRegularFile)
                     .filter(file -> file.toString().endsWith(".seg"))
                     .toList();
@@ -276,7 +277,7 @@ class SalvageIT {
     }
 
     private void copy(Path segment) {
-        Path target = copy.resolve(data.resolve("nodes").relativize(segment));
+        Path target = copy.resolve(data.relativize(segment));
         try {
             Files.createDirectories(target.getParent());
             Files.copy(segment, target, StandardCopyOption.REPLACE_EXISTING);

@@ -7,6 +7,7 @@ import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.placement.integrity.DerivedTopics;
+import io.cyxcloud.placement.projection.LocalPostgres;
 import io.cyxcloud.placement.server.PlacementService;
 import io.cyxcloud.placement.store.LiveRows;
 import io.cyxcloud.server.checkpoint.CheckpointContext;
@@ -14,17 +15,19 @@ import io.cyxcloud.server.checkpoint.CheckpointLoop;
 import io.cyxcloud.server.clusterfiles.ClusterFiles;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.testkit.cluster.TestPorts;
+import io.cyxcloud.testkit.cluster.TestServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,10 +47,18 @@ import picocli.CommandLine;
 class StateLossIT {
     @Test
     void stateStoresAreRebuiltFromTheLog(@TempDir Path directory) throws Exception {
+        int port = TestPorts.next();
+        try (LocalPostgres database = LocalPostgres.start(directory.resolve("postgres"), port)) {
+            Awaitility.await().atMost(TestServer.WAIT_MAX).until(database::isReady);
+            loseState(directory, "projection.jdbcUrl=" + LocalPostgres.jdbcUrl(port));
+        }
+    }
+
+    private static void loseState(Path directory, String projection) throws Exception {
         Path data = directory.resolve("data");
         Map<String, Integer> written = new LinkedHashMap<>();
         List<String> before;
-        try (TestCluster cluster = TestCluster.start(data, "dev.projection=true");
+        try (MachineCluster cluster = MachineCluster.start(data, 2, projection);
                 TestBucketClient objects = new TestBucketClient(cluster, "state")) {
             objects.createBucket();
             String digestsThen = "";
@@ -66,7 +77,7 @@ class StateLossIT {
             }
             assertThat(users(data, "create", "alice")).contains("created alice");
             assertThat(users(data, "key", "create", "alice")).contains("aws_secret_access_key");
-            ProjectionScenario tables = new ProjectionScenario(data);
+            ProjectionScenario tables = new ProjectionScenario(cluster);
             tables.awaitObjects("state", written);
             tables.runExampleQueries();
             tables.runExampleConsumer();
@@ -81,8 +92,9 @@ class StateLossIT {
             before = objects.keys();
         }
         assertThat(before).containsExactlyInAnyOrderElementsOf(written.keySet());
-        delete(data.resolve("state"));
-        try (TestCluster cluster = TestCluster.start(data, "dev.projection=true");
+        assertThat(data.resolve("d2/state")).isNotEmptyDirectory();
+        DirectoryTree.delete(data.resolve("d2/state"));
+        try (MachineCluster cluster = MachineCluster.start(data, 2, projection);
                 TestBucketClient objects = new TestBucketClient(cluster, "state")) {
             assertThat(objects.keys()).isEqualTo(before);
             written.forEach((key, size) ->
@@ -93,14 +105,14 @@ class StateLossIT {
             objects.put("afterwards", 70_000);
             assertThat(objects.keys()).contains("afterwards").hasSize(61);
             written.put("afterwards", 70_000);
-            new ProjectionScenario(data).awaitObjects("state", written);
-            new ProjectionScenario(data).awaitNoLag();
+            new ProjectionScenario(cluster).awaitObjects("state", written);
+            new ProjectionScenario(cluster).awaitNoLag();
         }
     }
 
     /** Runs a checkpoint leader only now, because its files would change the digests above. */
-    private static void truncateLog(TestCluster cluster, Path sortDir) throws Exception {
-        CyxConfig config = cluster.roles().configuration("placement").load();
+    private static void truncateLog(MachineCluster cluster, Path sortDir) throws Exception {
+        CyxConfig config = cluster.configuration(PeerRole.PLACEMENT).load();
         try (ProcessContext process = ProcessContext.connect(config, true, _ -> {});
                 ClusterFiles files = ClusterFiles.open(config, process, process.metadata(config));
                 CheckpointLoop _ =
@@ -197,7 +209,7 @@ class StateLossIT {
     private static String stdout(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        CommandLine line = CyxCloud.commandLine();
+        CommandLine line = CyxCloud.commandLineFor(arguments);
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(err, true));
         assertThat(line.execute(arguments)).as("%s%s", out, err).isZero();
@@ -205,23 +217,9 @@ class StateLossIT {
     }
 
     private static int run(StringWriter output, String... arguments) {
-        CommandLine line = CyxCloud.commandLine();
+        CommandLine line = CyxCloud.commandLineFor(arguments);
         line.setOut(new PrintWriter(output, true));
         line.setErr(new PrintWriter(output, true));
         return line.execute(arguments);
-    }
-
-    private static void delete(Path directory) throws IOException {
-        assertThat(directory).isDirectory();
-        try (Stream<Path> files = Files.walk(directory)) {
-            files.sorted(Comparator.reverseOrder())
-                    .forEach(file -> {
-                        try {
-                            Files.delete(file);
-                        } catch (IOException e) {
-                            throw new UncheckedIOException(e);
-                        }
-                    });
-        }
     }
 }

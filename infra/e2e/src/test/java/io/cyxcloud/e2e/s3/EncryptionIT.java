@@ -3,12 +3,11 @@ package io.cyxcloud.e2e.s3;
 import static io.cyxcloud.testkit.cluster.TestBucketClient.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.ingest.core.ChunkPlan;
+import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
-import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Arrays;
@@ -36,12 +35,12 @@ class EncryptionIT {
 
     private final S3AsyncClient s3;
     private final String bucket;
-    private final Path keyFile;
+    private final String option;
 
     EncryptionIT(TestCluster cluster, TestBucketClient objects) {
         this.s3 = objects.client();
         this.bucket = objects.name();
-        this.keyFile = cluster.directory().resolve("keys/master.key");
+        this.option = cluster.option();
     }
 
     /** An SSE-C key in the form that the SDK takes. */
@@ -180,10 +179,10 @@ class EncryptionIT {
     }
 
     private void keys(String verb, String... names) {
-        String[] arguments = {"keys", verb, "--key-file", keyFile.toString()};
+        String[] arguments = {"keys", verb, option};
         String[] all = Arrays.copyOf(arguments, arguments.length + names.length);
         System.arraycopy(names, 0, all, arguments.length, names.length);
-        assertThat(CyxCloud.commandLine().execute(all)).isZero();
+        Commands.output(all);
     }
 
     private void put(String key, byte[] content, Consumer<PutObjectRequest.Builder> encryption) {

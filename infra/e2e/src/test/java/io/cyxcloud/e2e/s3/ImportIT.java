@@ -42,7 +42,7 @@ class ImportIT {
     ImportIT(TestCluster cluster, TestBucketClient objects) {
         this.cluster = cluster;
         this.objects = objects;
-        this.root = cluster.roles().credentials();
+        this.root = cluster.root();
     }
 
     @Test

@@ -25,7 +25,8 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.client.RemoteMetadata;
 import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -69,15 +70,15 @@ class ManyPartsIT {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(30);
 
-    private TestCluster cluster;
+    private MachineCluster cluster;
     private S3AsyncClient s3;
     private CyxConfig gateway;
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        cluster = TestCluster.start(directory.resolve("data"));
+        cluster = MachineCluster.start(directory.resolve("data"), 2);
         s3 = cluster.client();
-        gateway = cluster.roles().configuration("gateway").load();
+        gateway = cluster.configuration(PeerRole.GATEWAY).load();
     }
 
     @AfterEach
@@ -157,10 +158,7 @@ class ManyPartsIT {
                         gateway.tls().certificate(),
                         gateway.tls().key(),
                         gateway.tls().authority());
-        var endpoint =
-                new QueryEndpoint(
-                        gateway.placement().host(),
-                        cluster.roles().ports().placements().getFirst());
+        var endpoint = QueryEndpoint.parse(gateway.placement().query());
         try (EventLog log = new EventLog(cluster.kafka(), "it", EventLog.Limits.LOW_LATENCY);
                 ExecutorService senders = Executors.newFixedThreadPool(CONCURRENCY)) {
             Metadata metadata = RemoteMetadata.connect(List.of(endpoint), tls, log, CALL_TIMEOUT);

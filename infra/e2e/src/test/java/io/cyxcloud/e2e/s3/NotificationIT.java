@@ -8,9 +8,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.testkit.cluster.FakeWebhook;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,12 +37,12 @@ class NotificationIT {
     private static final String TOPIC = SharedCluster.NOTIFICATION_TOPIC;
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(60);
 
-    private final TestCluster cluster;
+    private final MachineCluster cluster;
     private final FakeWebhook webhook;
     private final S3AsyncClient s3;
     private final String bucket;
 
-    NotificationIT(TestCluster cluster, TestBucketClient objects, FakeWebhook webhook) {
+    NotificationIT(MachineCluster cluster, TestBucketClient objects, FakeWebhook webhook) {
         this.cluster = cluster;
         this.webhook = webhook;
         this.s3 = objects.client();
@@ -67,14 +67,14 @@ class NotificationIT {
                                 .containsExactlyInAnyOrder(
                                         "ObjectCreated:Put in/a", "ObjectCreated:Copy in/b"));
 
-        // The webhook receives the event, but the notifier stops before it commits the offset.
+        // The webhook receives the event, but the server stops before it commits the offset.
         webhook.respondWith(503);
         put("in/c");
         await().atMost(DELIVERY_TIMEOUT).until(() -> received().contains("ObjectCreated:Put in/c"));
-        cluster.roles().stop("notifications");
+        cluster.close();
         webhook.clear();
         webhook.respondWith(200);
-        cluster.roles().start("notifications");
+        cluster.start();
         put("in/d");
         await().atMost(DELIVERY_TIMEOUT)
                 .untilAsserted(() ->

@@ -93,6 +93,30 @@ final class DiskImage implements AutoCloseable {
         mount();
     }
 
+    /**
+     * Mounts through {@code slow-disk.c} until the next remount, so that {@link #setFlushTime} has
+     * an effect. Needs a C compiler and libfuse3-dev. No file may be open.
+     */
+    void remountWithDelay() throws IOException {
+        close();
+        setFlushTime(0);
+        Shell.script(
+"""
+cc -O2 src/test/c/slow-disk.c -o $1.program $(pkgconf --cflags --libs fuse3)
+touch $1.slow
+$1.program $1 $1.delay $1.slow
+mount -o $3 $1.slow $2
+umount --lazy $1.slow # the program ends with the loop device
+""",
+                image,
+                root,
+                OPTIONS);
+    }
+
+    void setFlushTime(int ms) throws IOException {
+        Files.writeString(Path.of(image + ".delay"), String.valueOf(ms));
+    }
+
     private Path filler() {
         return root.resolve("lost+found/filler");
     }

@@ -1,7 +1,9 @@
 package io.cyxcloud.e2e.server;
 
 import io.cyxcloud.e2e.server.FaultHarness.Layout;
+import io.cyxcloud.testkit.FileDamage;
 import java.time.Duration;
+import java.util.EnumSet;
 
 /** The faults that {@link FaultHarness} injects. Each is within what the cluster must tolerate. */
 @SuppressWarnings("ImmutableEnumChecker") // the scripts have no state
@@ -15,9 +17,11 @@ enum Fault {
     POWER_CUT(Scope.CLUSTER, on -> on.cutPower(() -> {})),
     POWER_CUT_DESTROYS_DISK(Scope.CLUSTER, on -> on.cutPower(on.disk()::replace)),
     POWER_CUT_AFTER_KEY_CHANGES(Scope.CLUSTER, KeyChanges::survivePowerCut),
+    POWER_CUT_DURING_CHECKPOINTS(Scope.CLUSTER, Injection::cutPowerDuringCheckpoints),
+    POWER_CUT_DURING_REPAIR(Scope.CLUSTER, Injection::cutPowerTwice),
 
     LOG_DAMAGE(Scope.CLUSTER, on -> on.crashAll(() -> LeaderDamage.apply(on.allDisks()))),
-    BIT_FLIPS(Scope.CLUSTER, on -> on.crashAll(() -> on.damage(FileDamage.FLIP, 1))),
+    BIT_FLIPS(Scope.CLUSTER, on -> on.crashAll(() -> on.damage(FileDamage.FLIPPED, 1))),
     DAMAGE_AFTER_STOP(Scope.MACHINE, on -> on.restart(on.machine(), on::damage)),
     DAMAGE_AFTER_CRASH(Scope.CLUSTER, on -> on.crashAll(on::damage)),
     DAMAGE_WHILE_RUNNING(Scope.DISK, Injection::damageWhileRunning),
@@ -27,10 +31,12 @@ enum Fault {
     READ_ONLY_DISK(
             Scope.MACHINE,
             on -> on.failDisk(on.disk()::turnReadOnly, () -> on.crash(on.disk()::remount))),
-    SLOW_DISK(Scope.DISK, on -> on.alternate(60, on.disk()::freeze, 500, on.disk()::thaw, 0)),
+    SLOW_DISK(Scope.DISK, Injection::slowDisk),
 
     ISOLATION(Scope.NETWORK, Injection::isolate),
     ONE_WAY_PARTITION(Scope.NETWORK, Injection::blockInbound),
+    BLOCKED_PORT(Scope.NETWORK, on -> on.blockPort("DROP")),
+    REFUSED_PORT(Scope.NETWORK, on -> on.blockPort("REJECT")),
     CUT_LINK(Scope.NETWORK, Injection::cutLink),
     FLAPPING_LINK(Scope.NETWORK, Injection::flapLink),
     PACKET_LOSS(Scope.NETWORK, Injection::losePackets);
@@ -59,6 +65,17 @@ enum Fault {
 
     void inject(Injection on) throws Exception {
         script.run(on);
+    }
+
+    /** Returns whether shards may be damaged in a way that only reading them reveals. */
+    boolean damagesShards() {
+        return EnumSet.of(
+                        POWER_CUT_DURING_REPAIR,
+                        BIT_FLIPS,
+                        DAMAGE_AFTER_STOP,
+                        DAMAGE_AFTER_CRASH,
+                        DAMAGE_WHILE_RUNNING)
+                .contains(this);
     }
 
     boolean appliesTo(Layout layout) {

@@ -113,7 +113,7 @@ final class FaultHarness implements AutoCloseable {
         TestServer.report("the fault has ended");
         cluster.machines().forEach(health::admitWhenReady);
         load.awaitRound();
-        load.verifyAll();
+        cluster.readBack();
         var _ = cluster.awaitHealthy(layout.diskCount());
         Duration excess = load.takeLongestWait().minus(baseline);
         int failedCount = load.takeFailedCount();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.e2e.server.ServerCluster.Machine;
 import io.cyxcloud.e2e.support.Shell;
 import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.testkit.FileDamage;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.io.IOException;
 import java.util.List;
@@ -43,8 +44,7 @@ record Injection(
 
     void crashAll(Step whileDown) throws Exception {
         cluster.load().awaitBusy();
-        cluster.machines().forEach(one -> one.server().process().destroyForcibly());
-        cluster.machines().forEach(one -> one.server().close());
+        cluster.killAll();
         whileDown.run();
         start(cluster.machines());
     }
@@ -64,15 +64,13 @@ record Injection(
 
     void pause() throws Exception {
         ProcessHandle process = machine.server().process();
-        Step stop = () -> Shell.signal("STOP", process);
-        Step resume = () -> Shell.signal("CONT", process);
+        Shell.signal("STOP", process);
         if (others().isEmpty()) {
-            alternate(1, stop, random.nextInt(1_000, 30_000), resume, 0);
+            hold(random.nextInt(1_000, 30_000));
         } else {
-            stop.run();
             observeMachineLoss();
-            resume.run();
         }
+        Shell.signal("CONT", process);
     }
 
     /** Needs libfaketime. The skew stays below the 15 minutes that a signature tolerates. */
@@ -101,15 +99,46 @@ record Injection(
     }
 
     void cutPower(Step whileDown) throws Exception {
-        crashAll(() -> {
-            for (DiskImage image : allDisks()) {
-                image.cutPower();
-            }
+        cluster.load().awaitBusy();
+        cluster.cutPower();
+        whileDown.run();
+        start(cluster.machines());
+    }
+
+    /** Cuts the power again while the servers recover from a cut and from damage. */
+    void cutPowerTwice() throws Exception {
+        int startingMs = random.nextInt(2_000, 12_000) * cluster.machines().size();
+        cutPower(() -> {
+            damage();
             for (Machine one : cluster.machines()) {
-                one.server().clearRunDirectory();
+                one.start();
             }
-            whileDown.run();
+            hold(startingMs);
+            cluster.cutPower();
         });
+    }
+
+    void cutPowerDuringCheckpoints() throws Exception {
+        cluster.killAll();
+        start(cluster.machines(), "--set", "log.checkpointEvery=1s", "--set", "log.backupEvery=1s");
+        hold(random.nextInt(4_000, 10_000));
+        cutPower(() -> {});
+    }
+
+    /** Makes flushes a hundred times slower than on an SSD, a consumer SSD or a hard disk. */
+    void slowDisk() throws Exception {
+        restart(machine, disk::remountWithDelay);
+        // The restart does not count as this fault's outage.
+        var _ = cluster.awaitRound("restarted");
+        var _ = cluster.load().takeFailedCount();
+        int flushMs = Integer.getInteger("flushMs", List.of(20, 200, 800).get(random.nextInt(3)));
+        TestServer.report("a flush takes " + flushMs + " ms");
+        disk.setFlushTime(flushMs);
+        try {
+            observe();
+        } finally {
+            disk.setFlushTime(0);
+        }
     }
 
     void damage() throws IOException {
@@ -141,9 +170,19 @@ record Injection(
     }
 
     void blockInbound() throws Exception {
+        block(INTERNAL_PORTS);
+    }
+
+    /** Blocks the port of the metadata, the broker, the controller or the first disk. */
+    void blockPort(String action) throws Exception {
+        block(List.of("17001", "17002", "17003", "17011").get(random.nextInt(4)) + " -j " + action);
+    }
+
+    private void block(String portsAndTarget) throws Exception {
+        TestServer.report("blocking " + portsAndTarget);
         for (Machine other : others()) {
-            machine.dropFrom(other, "-p tcp --dport " + INTERNAL_PORTS);
-            machine.dropFrom(other, "-p udp --dport " + INTERNAL_PORTS);
+            machine.dropFrom(other, "-p tcp --dport " + portsAndTarget);
+            machine.dropFrom(other, "-p udp --dport " + portsAndTarget);
         }
         observeMachineLoss();
         cluster.healNetwork();
@@ -159,28 +198,24 @@ record Injection(
     void flapLink() throws Exception {
         List<Machine> peer = List.of(withdrawLink());
         int periodMs = random.nextInt(1_000, 8_000);
-        alternate(
-                20_000 / periodMs, () -> drop(peer, ""), periodMs, cluster::healNetwork, periodMs);
+        for (int i = 0; i < 20_000 / periodMs; i++) {
+            drop(peer, "");
+            hold(periodMs);
+            cluster.healNetwork();
+            hold(periodMs);
+        }
     }
 
     void losePackets() throws Exception {
         cluster.withdraw(machine);
-        alternate(
-                1,
-                () -> drop(others(), "-m statistic --mode random --probability 0.2"),
-                40_000,
-                cluster::healNetwork,
-                0);
+        drop(others(), "-m statistic --mode random --probability 0.2");
+        hold(40_000);
+        cluster.healNetwork();
     }
 
-    /** Switches a fault on and off. The times are part of the fault, and wait for nothing. */
-    void alternate(int count, Step on, long onMs, Step off, long offMs) throws Exception {
-        for (int i = 0; i < count; i++) {
-            on.run();
-            Thread.sleep(onMs);
-            off.run();
-            Thread.sleep(offMs);
-        }
+    /** Leaves a fault in place. The time is part of the fault, and waits for nothing. */
+    private static void hold(long ms) throws InterruptedException {
+        Thread.sleep(ms);
     }
 
     void observeMachineLoss() throws Exception {
@@ -197,7 +232,7 @@ record Injection(
         }
         cluster.load().awaitRound();
         health.awaitTruthfulProbes();
-        cluster.load().verifyAll();
+        cluster.readBack();
     }
 
     /** Chooses the other end of a link. The cluster may exclude either end. */
@@ -216,9 +251,9 @@ record Injection(
         }
     }
 
-    private void start(List<Machine> machines) throws IOException {
+    private void start(List<Machine> machines, String... options) throws IOException {
         for (Machine one : machines) {
-            one.start();
+            one.start(options);
         }
         machines.forEach(health::admitWhenReady);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.server.broker.recovery.ReplicaFiles;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.log.core.BrokerIds;
+import io.cyxcloud.testkit.FileDamage;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +49,7 @@ final class LeaderDamage {
             TestServer.report(
                     "flipping a bit of %s (%d bytes), led by broker %d"
                             .formatted(segment, Files.size(segment), leaders.remove(partition)));
-            FileDamage.FLIP.apply(segment, 0.5);
+            FileDamage.FLIPPED.apply(segment, 0.5);
         }
     }
 

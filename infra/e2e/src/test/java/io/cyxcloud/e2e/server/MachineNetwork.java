@@ -76,7 +76,10 @@ final class MachineNetwork implements AutoCloseable {
      */
     void drop(String fromAddress, String machine, String match) throws IOException {
         Shell.script(
-                "ip netns exec $1 iptables -A INPUT -s $2 $3 -j DROP", machine, fromAddress, match);
+                "ip netns exec $1 iptables -A INPUT -s $2 $3",
+                machine,
+                fromAddress,
+                match.contains("-j ") ? match : match + " -j DROP");
     }
 
     /** Drops no more packets. */

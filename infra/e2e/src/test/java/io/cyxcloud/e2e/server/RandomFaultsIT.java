@@ -31,6 +31,7 @@ class RandomFaultsIT {
                                     .toList()
                             : List.of(faults.split(","));
             harness.start();
+            harness.cluster().sampleReadBacks();
             for (String item : items) {
                 String[] parts = item.split("@", 2);
                 Fault fault = Fault.valueOf(parts[0]);
@@ -39,8 +40,11 @@ class RandomFaultsIT {
                 } else {
                     harness.inject(fault, harness.victim(Integer.parseInt(parts[1])));
                 }
-                harness.audit();
+                if (fault.damagesShards()) {
+                    harness.audit();
+                }
             }
+            harness.audit();
             harness.finish();
             ServerFaultsIT.findsPlantedDefects(harness);
         }

@@ -51,6 +51,7 @@ final class ServerCluster implements AutoCloseable {
                     "-XX:+UnlockDiagnosticVMOptions",
                     "-XX:-BytecodeVerificationRemote");
 
+    private static final int SAMPLE_SIZE = 60;
     private static final long LAST_BYTES_TO_ENCODE = 32L << 20;
 
     /** Receives a directory with the servers' output for each cluster. */
@@ -90,7 +91,10 @@ final class ServerCluster implements AutoCloseable {
             server.start(Stream.concat(settings.stream(), Stream.of(options)).toList());
         }
 
-        /** Drops the packets from another machine that match these options of iptables. */
+        /**
+         * Drops the packets from another machine that match these options of iptables, unless they
+         * name another target.
+         */
         void dropFrom(Machine sender, String match) throws IOException {
             network.drop(sender.address, namespace, match);
         }
@@ -116,6 +120,7 @@ final class ServerCluster implements AutoCloseable {
     private @Nullable VerifiedLoad load;
     private String lastWait = "";
     private boolean finished;
+    private int sampleSize = Integer.MAX_VALUE;
 
     /** Creates a cluster on plain directories, whose background work starts early. */
     ServerCluster(Path directory) throws IOException {
@@ -143,6 +148,25 @@ final class ServerCluster implements AutoCloseable {
     /** Returns the machines that receive requests. */
     List<Machine> serving() {
         return List.copyOf(serving);
+    }
+
+    /** Kills all servers at the same time. */
+    void killAll() {
+        machines.stream()
+                .filter(one -> one.server.isAlive())
+                .forEach(one -> one.server.process().destroyForcibly());
+        machines.forEach(one -> one.server.close());
+    }
+
+    /** Kills all servers, and discards whatever they have not synced. */
+    void cutPower() throws IOException {
+        killAll();
+        for (Machine machine : machines) {
+            for (DiskImage image : machine.images) {
+                image.cutPower();
+            }
+            machine.server.clearRunDirectory();
+        }
     }
 
     void healNetwork() throws IOException {
@@ -185,6 +209,16 @@ final class ServerCluster implements AutoCloseable {
 
     VerifiedLoad load() {
         return Objects.requireNonNull(load);
+    }
+
+    /** Keeps a long run from reading all old objects after each fault. {@link #finish} does. */
+    void sampleReadBacks() {
+        sampleSize = SAMPLE_SIZE;
+    }
+
+    /** Checks that the acknowledged writes and deletes are in effect. */
+    void readBack() throws InterruptedException {
+        load().verify(sampleSize);
     }
 
     /** Returns a server that receives requests. */

@@ -37,6 +37,20 @@ class ServerFaultsIT {
         }
     }
 
+    /** The keys and labels are still in the page cache, unless the server has synced them. */
+    @Test
+    @Tag("long")
+    void survivesPowerCutJustAfterFirstStart(@TempDir Path directory) throws Exception {
+        try (ServerCluster cluster = ServerCluster.onImages(directory)) {
+            ServerCluster.Machine machine = cluster.found(4);
+            cluster.startLoad();
+            cluster.cutPower();
+            machine.start();
+            cluster.admit(machine);
+            cluster.finish();
+        }
+    }
+
     /** Needs libeatmydata, which turns every sync into a no-op. */
     @Test
     @Tag("long")

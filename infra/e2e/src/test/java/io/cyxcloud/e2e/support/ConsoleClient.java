@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.server.admin.api.Endpoint;
 import io.cyxcloud.server.pki.RootCredentials;
-import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -26,10 +26,8 @@ public final class ConsoleClient implements AutoCloseable {
 
     private String cookie = "";
 
-    public ConsoleClient(TestCluster cluster) throws IOException, InterruptedException {
-        this(
-                URI.create("http://127.0.0.1:" + cluster.roles().ports().console()),
-                cluster.roles().credentials());
+    public ConsoleClient(MachineCluster cluster) throws IOException, InterruptedException {
+        this(cluster.console(), cluster.root());
     }
 
     public ConsoleClient(URI console, RootCredentials credentials)

@@ -3,17 +3,16 @@ package io.cyxcloud.e2e.support;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.json.Json;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 
-/** Reads the metrics of a development cluster's gateway. */
+/** Reads the metrics of a test server's gateway. */
 public final class GatewayMetricsProbe {
     private static final String FREE = "cyxcloud_s3_memory_free_bytes";
 
@@ -24,8 +23,8 @@ public final class GatewayMetricsProbe {
     private final double freeBytes;
 
     /** Records the baseline. The gateway must be idle. */
-    public GatewayMetricsProbe(Path directory) throws IOException {
-        this.address = "http://" + address(directory) + "/metrics";
+    public GatewayMetricsProbe(MachineCluster cluster) throws IOException {
+        this.address = "http://" + cluster.metricsAddress() + "/metrics";
         this.freeBytes = value(FREE);
     }
 
@@ -55,16 +54,6 @@ public final class GatewayMetricsProbe {
         try (InputStream in = URI.create(address).toURL().openStream()) {
             return value(new String(in.readAllBytes(), UTF_8), series);
         }
-    }
-
-    /** Returns the metrics address of the development cluster in a directory. */
-    public static String address(Path directory) throws IOException {
-        return Json.MAPPER
-                .readTree(directory.resolve("metrics/dev.json").toFile())
-                .get(0)
-                .get("targets")
-                .get(0)
-                .asText();
     }
 
     /** Returns the value of a series, or 0 if it is absent. */

@@ -1,7 +1,7 @@
 package io.cyxcloud.e2e.support;
 
-import io.cyxcloud.cli.dev.DevCluster;
 import io.cyxcloud.server.roles.RoleKind;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
 import java.util.List;
 import java.util.Random;
 import org.slf4j.Logger;
@@ -11,10 +11,10 @@ import org.slf4j.LoggerFactory;
 public final class ProcessFaults {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessFaults.class);
 
-    private final DevCluster cluster;
+    private final SeparateRoles cluster;
     private final Random random;
 
-    public ProcessFaults(DevCluster cluster, Random random) {
+    public ProcessFaults(SeparateRoles cluster, Random random) {
         this.cluster = cluster;
         this.random = random;
     }
@@ -50,14 +50,6 @@ public final class ProcessFaults {
 
     private void signal(String role, String signal) throws Exception {
         LOG.info("SIG{} to {}", signal, role);
-        signal(cluster.pid(role), signal);
-    }
-
-    /** Sends a signal such as {@code STOP} or {@code CONT} to a process. */
-    public static void signal(long pid, String signal) throws Exception {
-        Process kill = new ProcessBuilder("kill", "-" + signal, String.valueOf(pid)).start();
-        if (kill.waitFor() != 0) {
-            throw new IllegalStateException("kill -" + signal + " " + pid);
-        }
+        Shell.signal(signal, cluster.process(role).handle());
     }
 }

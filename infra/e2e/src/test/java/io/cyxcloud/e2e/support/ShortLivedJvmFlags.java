@@ -1,10 +1,8 @@
 package io.cyxcloud.e2e.support;
 
-import io.cyxcloud.server.roles.RoleKind;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * JVM flags for processes that live for about a minute. The optimizing compiler would use half of
@@ -16,11 +14,6 @@ public final class ShortLivedJvmFlags {
             List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:CompilerDirectivesFile=" + directives());
 
     private ShortLivedJvmFlags() {}
-
-    /** Returns the role's flags, these flags and any additional ones. */
-    public static List<String> flags(RoleKind role, String... more) {
-        return Stream.of(role.javaFlags(), FLAGS, List.of(more)).flatMap(List::stream).toList();
-    }
 
     private static Path directives() {
         return Path.of(

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
@@ -17,21 +17,20 @@ import picocli.CommandLine;
 public final class VerifyRunner {
     private static final int EXIT_DIFFERENCES = 3;
 
-    private final Path data;
+    private final TestCluster cluster;
 
-    public VerifyRunner(Path data) {
-        this.data = data;
+    public VerifyRunner(TestCluster cluster) {
+        this.cluster = cluster;
     }
 
     /** Runs the audit and returns one line per finding: kind, chunk, shard and node. */
     public List<String> differences(String... options) throws JsonProcessingException {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        CommandLine line = CyxCloud.commandLine();
+        CommandLine line = CyxCloud.commandLineFor("verify");
         line.setOut(new PrintWriter(out));
         line.setErr(new PrintWriter(err));
-        List<String> arguments =
-                new ArrayList<>(List.of("verify", "--json", "--data", data.toString()));
+        List<String> arguments = new ArrayList<>(List.of("verify", "--json", cluster.option()));
         arguments.addAll(List.of(options));
         int exit = line.execute(arguments.toArray(String[]::new));
 

@@ -2,15 +2,25 @@ package io.cyxcloud.server.broker;
 
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.AlertKind;
+import io.cyxcloud.server.machine.log.core.LogLayout;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * The file system of one log directory of a broker, and the thresholds that apply to it. Immutable.
  *
+ * @param name the disk of a server, or else the broker
  * @param freeBytesMin below this much free space, gateways reject new objects
+ * @param isDispensable whether the log continues without this broker, so that they need not
  */
 public record BrokerDisk(
-        int broker, String directory, long totalBytes, long freeBytes, long freeBytesMin) {
+        String name,
+        String directory,
+        long totalBytes,
+        long freeBytes,
+        long freeBytesMin,
+        boolean isDispensable) {
     private static final int MIB_BITS = 20;
     private static final long FREE_BYTES_LOW = 32L << MIB_BITS;
 
@@ -34,7 +44,29 @@ public record BrokerDisk(
 
     /** Returns whether new objects are rejected. */
     public boolean isFull() {
-        return freeBytes < freeBytesMin;
+        return freeBytes < freeBytesMin && !isDispensable;
+    }
+
+    /**
+     * Marks the only full disk of a server's log as dispensable, if the others can acknowledge
+     * writes. Its replica then stops when no space is left, and moves to another disk (D423).
+     *
+     * @param disks by broker id
+     */
+    static List<BrokerDisk> tolerateOneFull(Map<Integer, BrokerDisk> disks) {
+        boolean isTolerable =
+                disks.size() > LogLayout.minInSync(disks.keySet())
+                        && disks.values().stream().filter(BrokerDisk::isFull).count() == 1;
+        return disks.values().stream()
+                .map(disk ->
+                        new BrokerDisk(
+                                disk.name,
+                                disk.directory,
+                                disk.totalBytes,
+                                disk.freeBytes,
+                                disk.freeBytesMin,
+                                isTolerable && disk.isFull()))
+                .toList();
     }
 
     /** Returns whether an operator should act before the disk is full. */
@@ -45,14 +77,20 @@ public record BrokerDisk(
 
     /** Describes the free space and its consequence in one line. */
     public String finding() {
-        return "broker %d has %d of %d MiB free in %s; new objects %s below %d MiB"
+        String consequence =
+                isDispensable
+                        ? "its log replica stops when no space is left"
+                        : "new objects %s rejected below %d MiB"
+                                .formatted(
+                                        isFull() ? "are being" : "will be",
+                                        freeBytesMin >> MIB_BITS);
+        return "%s has %d of %d MiB free in %s; %s"
                 .formatted(
-                        broker,
+                        name,
                         freeBytes >> MIB_BITS,
                         totalBytes >> MIB_BITS,
                         directory,
-                        isFull() ? "are being rejected" : "will be rejected",
-                        freeBytesMin >> MIB_BITS);
+                        consequence);
     }
 
     /** Returns the advice for an operator whose disk is low. */

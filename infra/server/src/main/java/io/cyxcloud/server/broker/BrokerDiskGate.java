@@ -68,7 +68,7 @@ public final class BrokerDiskGate implements AutoCloseable {
             // The directory's path is for operators, not for S3 clients.
             throw new IngestException(
                     IngestException.Kind.STORAGE_FULL,
-                    "The disk of the metadata log (broker %d) is full.".formatted(disk.broker())
+                    "The disk of the metadata log (%s) is full.".formatted(disk.name())
                             + " Reads and deletes still work. Writes resume when an operator frees"
                             + " space on that disk; 'cyxcloud status' has the details.");
         }

@@ -3,11 +3,16 @@ package io.cyxcloud.server.broker;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.machine.core.DiskName;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
@@ -38,39 +43,49 @@ public final class BrokerDisks implements AutoCloseable {
      */
     public List<BrokerDisk> read() throws InterruptedException {
         var cluster = admin.describeCluster(new DescribeClusterOptions().timeoutMs(TIMEOUT_MS));
-        List<Integer> brokers = AdminFutures.get(cluster.nodes()).stream().map(Node::id).toList();
+        Collection<Node> brokers = AdminFutures.get(cluster.nodes());
         var responses =
-                admin.describeLogDirs(brokers, new DescribeLogDirsOptions().timeoutMs(TIMEOUT_MS))
+                admin.describeLogDirs(
+                                brokers.stream().map(Node::id).toList(),
+                                new DescribeLogDirsOptions().timeoutMs(TIMEOUT_MS))
                         .descriptions();
         List<BrokerDisk> disks = new ArrayList<>();
+        Map<Integer, BrokerDisk> ofServers = new TreeMap<>();
         int failedCount = 0;
-        for (var response : new TreeMap<>(responses).entrySet()) {
+        for (Node broker : brokers.stream().sorted(Comparator.comparingInt(Node::id)).toList()) {
+            // The rack of a server's broker is its only disk.
+            boolean isOfServer = broker.hasRack() && DiskName.parse(broker.rack()).isPresent();
+            String name = isOfServer ? "disk " + broker.rack() : "broker " + broker.id();
+            Consumer<BrokerDisk> sink =
+                    isOfServer ? disk -> ofServers.put(broker.id(), disk) : disks::add;
             try {
-                AdminFutures.get(response.getValue())
-                        .forEach((path, directory) ->
-                                add(response.getKey(), path, directory, disks));
+                AdminFutures.get(Objects.requireNonNull(responses.get(broker.id())))
+                        .forEach((path, directory) -> add(name, path, directory, sink));
             } catch (LogUnavailableException e) {
                 if (++failedCount == brokers.size()) {
                     throw e;
                 }
             }
         }
+        disks.addAll(BrokerDisk.tolerateOneFull(ofServers));
         return disks;
     }
 
-    private void add(int broker, String path, LogDirDescription directory, List<BrokerDisk> disks) {
+    private void add(
+            String name, String path, LogDirDescription directory, Consumer<BrokerDisk> sink) {
         boolean ours =
                 directory.replicaInfos().keySet().stream()
                         .anyMatch(partition -> TopicPrefix.owns(partition.topic()));
         long totalBytes = directory.totalBytes().orElse(0);
         if (ours && totalBytes > 0 && directory.usableBytes().isPresent()) {
-            disks.add(
+            sink.accept(
                     new BrokerDisk(
-                            broker,
+                            name,
                             path,
                             totalBytes,
                             directory.usableBytes().getAsLong(),
-                            BrokerDisk.freeBytesMin(totalBytes, configuredFreeBytesMin)));
+                            BrokerDisk.freeBytesMin(totalBytes, configuredFreeBytesMin),
+                            false));
         }
     }
 

@@ -72,7 +72,7 @@ public final class BrokerLink implements AutoCloseable {
     }
 
     /** Waits until {@code count} brokers are registered, up to {@code kafka.waitMax} for each. */
-    public void awaitBrokers(int count) throws InterruptedException {
+    private void awaitBrokers(int count) throws InterruptedException {
         startup.await(() -> {
             int registered = 0;
             try {

@@ -35,8 +35,7 @@ final class BrokerSecurity {
             var _ = ClusterTls.client(config.properties());
         } catch (UncheckedIOException e) {
             throw new OperatorException(
-                    ("no certificate for the brokers at %s: %s. Pass --data with the directory of"
-                                    + " a dev cluster, or set tls.* to files from 'cyxcloud pki"
+                    ("no certificate for the brokers at %s: %s. Start 'cyxcloud server' as this user, pass --data with the directory of a local server, or set tls.* to files from 'cyxcloud pki"
                                     + " issue'; %s")
                             .formatted(config.bootstrapServers(), reason(e), PLAINTEXT_ADVICE),
                     e);

@@ -125,7 +125,7 @@ public final class BrokerServer implements AutoCloseable {
     }
 
     /** Generates the id for a new Kafka cluster. */
-    public static String newClusterId() {
+    static String newClusterId() {
         return Uuid.randomUuid().toString();
     }
 

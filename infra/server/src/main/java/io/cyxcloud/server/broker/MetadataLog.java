@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import kafka.raft.KafkaMetadataLog;
 import kafka.server.KafkaRaftServer;
@@ -66,32 +65,24 @@ public final class MetadataLog implements AutoCloseable {
                         id);
     }
 
-    /** Returns the leader epoch of the last record. */
-    public int lastEpoch() {
-        return log.lastFetchedEpoch();
-    }
-
-    public long endOffset() {
+    private long endOffset() {
         return log.endOffset().offset();
     }
 
     /** Returns the highest epoch that this replica has seen, including failed elections. */
-    public int highestEpoch() {
+    private int highestEpoch() {
         var store =
                 new FileQuorumStateStore(
                         new File(directory, FileQuorumStateStore.DEFAULT_FILE_NAME));
-        return Math.max(lastEpoch(), store.readElectionState().map(ElectionState::epoch).orElse(0));
-    }
-
-    /** Returns the ids in the latest voter set, committed or not; none for a new observer. */
-    public Set<Integer> voters() {
-        return voterSet().voterIds();
+        return Math.max(
+                log.lastFetchedEpoch(),
+                store.readElectionState().map(ElectionState::epoch).orElse(0));
     }
 
     /**
      * Durably makes this replica the only voter.
      *
-     * @param epoch above the {@link #highestEpoch} of every surviving replica
+     * @param epoch above the highest epoch of every surviving replica
      */
     public void becomeOnlyVoter(int epoch) {
         VoterSet alone =

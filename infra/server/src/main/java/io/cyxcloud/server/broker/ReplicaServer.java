@@ -1,24 +1,36 @@
 package io.cyxcloud.server.broker;
 
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.FileChannel;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import kafka.server.BrokerLifecycleManager;
 import kafka.server.ControllerServer;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import kafka.server.SharedServer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.loader.LoaderManifest;
 import org.apache.kafka.image.publisher.MetadataPublisher;
 import org.apache.kafka.raft.KafkaRaftClient;
@@ -31,6 +43,7 @@ import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * A broker and its controller in a dynamic quorum, as one of several in this process. Unlike {@code
@@ -64,18 +77,23 @@ public final class ReplicaServer {
     }
 
     private final int id;
+    private final Path directory;
     private final Owner owner;
     private final BrokerReserve reserve;
+    private final CommitMarks.Writer marks;
     private final SharedServer shared;
     private final ControllerServer controller;
     private final kafka.server.BrokerServer broker;
     private final Sockets sockets = new Sockets();
+    private final Map<String, Long> failedFetches = new ConcurrentHashMap<>();
     private final CompletableFuture<Boolean> metadataLoaded = new CompletableFuture<>();
     private volatile MetadataImage metadata = MetadataImage.EMPTY;
     private volatile @Nullable KafkaRaftClient<?> raft;
 
-    private ReplicaServer(KafkaConfig config, BrokerReserve reserve, Owner owner) {
+    private ReplicaServer(KafkaConfig config, Path directory, BrokerReserve reserve, Owner owner)
+            throws IOException {
         this.id = config.nodeId();
+        this.directory = directory;
         this.owner = owner;
         this.reserve = reserve;
         var directories = KafkaRaftServer.initializeLogDirs(config, LOG, "");
@@ -101,10 +119,11 @@ public final class ReplicaServer {
                                 : ControllerPolicy.wrap(created, ReplicaServer.this, owner);
                     }
                 };
+        this.marks = new CommitMarks.Writer(directory);
     }
 
     /**
-     * Prepares a replica on a formatted directory, without opening files or ports.
+     * Prepares a replica on a formatted directory, without opening its logs or ports.
      *
      * @throws IOException if the directory is unusable or its disk is full
      */
@@ -118,7 +137,7 @@ public final class ReplicaServer {
         BrokerReserve reserve = new BrokerReserve(directory.path());
         reserve.requireSpace();
         var _ = directory.recover();
-        return new ReplicaServer(configure(setting, id), reserve, owner);
+        return new ReplicaServer(configure(setting, id), directory.path(), reserve, owner);
     }
 
     /** The lock keeps Kafka's static initializers, which depend on each other, on one thread. */
@@ -136,16 +155,42 @@ public final class ReplicaServer {
     /**
      * Returns once the broker accepts clients, which needs a quorum.
      *
+     * @throws IOException if a partition that is no longer assigned cannot be deleted
      * @throws RuntimeException if that fails or is {@linkplain #abortStart aborted}
      */
-    public void start() {
+    public void start() throws IOException {
         ExitContainment.enter(owner::failed);
         controller.startup();
         KafkaRaftClient<?> client = shared.raftManager().client();
         raft = client;
         var _ = shared.loader().installPublishers(List.of(new Publisher(new RaftBuffers(client))));
         broker.startup();
+        var tracker = new CommitTracker(broker.replicaManager(), marks, owner::failed);
+        var _ = shared.loader().installPublishers(List.of(tracker));
         reserve.start();
+        deleteStrayPartitions();
+    }
+
+    /**
+     * Kafka 4.2.2 only renames the partitions that were taken from a broker while it was down. They
+     * would keep their space, and the records of erased objects, for ever.
+     */
+    private void deleteStrayPartitions() throws IOException {
+        try (var strays = Files.newDirectoryStream(directory, "*-stray")) {
+            for (Path stray : strays) {
+                try (var segments = Files.newDirectoryStream(stray, "*.log")) {
+                    for (Path segment : segments) {
+                        // Kafka never closes the segment, so deleting it alone would free nothing.
+                        try (FileChannel file =
+                                FileChannel.open(segment, StandardOpenOption.WRITE)) {
+                            file.truncate(0);
+                        }
+                    }
+                }
+                DirectoryTree.delete(stray);
+                DurableFiles.sync(directory);
+            }
+        }
     }
 
     /** Ends the wait of {@link #start} for a quorum. Repeat it until that call has returned. */
@@ -176,7 +221,11 @@ public final class ReplicaServer {
     /** Stops the controller, after the broker. A leader waits up to 5 s for a successor. */
     public void stopController() {
         ExitContainment.enter(owner::failed);
-        controller.shutdown();
+        try (marks) {
+            controller.shutdown();
+        } catch (IOException e) {
+            LOG.warn("failed to close the commit marks of broker {}: {}", id, e.toString());
+        }
     }
 
     /** Stops voting and leading at once, also while {@link #stopController} waits. */
@@ -219,6 +268,39 @@ public final class ReplicaServer {
         long epoch = lifecycle == null ? -1 : lifecycle.brokerEpoch();
         MetadataImage image = metadata;
         return epoch >= 0 && image.offset() > epoch && image.cluster().broker(id) == null;
+    }
+
+    /**
+     * Returns the partitions that the started broker has stopped copying after an error. Kafka
+     * tries again only when their leader changes.
+     */
+    public Set<TopicPartition> abandonedPartitions() {
+        return CollectionConverters.asJava(
+                broker.replicaManager().replicaFetcherManager().failedPartitions().partitions());
+    }
+
+    /**
+     * Returns the topics that this started broker has failed to read since the last call, and those
+     * in which a follower cannot keep up with it. Damage has both effects.
+     */
+    public Set<String> troubledTopics() {
+        Set<String> troubled = new HashSet<>();
+        abandonedPartitions().forEach(partition -> troubled.add(partition.topic()));
+        for (TopicImage topic : metadata.topics().topicsById().values()) {
+            long failedCount =
+                    broker.brokerTopicStats()
+                            .topicStats(topic.name())
+                            .failedFetchRequestRate()
+                            .count();
+            Long before = failedFetches.put(topic.name(), failedCount);
+            if (failedCount > Objects.requireNonNullElse(before, 0L)
+                    || topic.partitions().values().stream()
+                            .anyMatch(one ->
+                                    one.leader == id && one.isr.length < one.replicas.length)) {
+                troubled.add(topic.name());
+            }
+        }
+        return troubled;
     }
 
     CompletableFuture<Boolean> metadataLoaded() {

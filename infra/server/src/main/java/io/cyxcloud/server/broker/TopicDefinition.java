@@ -28,7 +28,8 @@ public final class TopicDefinition {
 
     /** The advice for an operator whose brokers hold a partially imported log. */
     public static final String RETRY_IMPORT_ADVICE =
-            "stop the brokers, delete their data directories, start them, and run the command again";
+            "on servers, delete nothing and run 'cyxcloud log recover --damaged'; with separate"
+                    + " brokers, stop them, delete their data directories, start them, and run the command again";
 
     /** The topic setting for the size of a partition above which its oldest segment is deleted. */
     public static final String RETENTION_BYTES = "retention.bytes";

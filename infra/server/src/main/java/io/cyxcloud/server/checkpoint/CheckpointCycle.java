@@ -294,6 +294,9 @@ final class CheckpointCycle {
         boolean keepWindow = !purge && logBytes() <= schedule.logBytesMax();
         if (kept == null) {
             truncation.truncate(limits, keepWindow);
+            if (newest().isPresent() && truncation.deleteUnreadable()) {
+                cover();
+            }
             return List.of();
         }
         steps.open();

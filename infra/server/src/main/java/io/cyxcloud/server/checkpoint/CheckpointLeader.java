@@ -91,8 +91,7 @@ public final class CheckpointLeader implements Checkpointer, AutoCloseable {
             throw e;
         }
         Duration every = context.config().backupEvery();
-        boolean isNewCluster = log.generation() == 0 && status.recoveryPointMs() == 0;
-        Duration delay = isNewCluster ? every : Collections.min(List.of(every, FIRST_STEP_DELAY));
+        Duration delay = firstDelay(log.generation(), status, every);
         stepping = new Activity("back up the log", delay, every, every);
         checkpointing = new Activity("checkpoint the log", delay, every, CHECKPOINT_BACKOFF_MAX);
         configuring =
@@ -166,6 +165,14 @@ public final class CheckpointLeader implements Checkpointer, AutoCloseable {
     @Override
     public void close() {
         parts.close();
+    }
+
+    /**
+     * Only a cluster's first leader waits a whole interval, or restarts would put off the backup.
+     */
+    static Duration firstDelay(long generation, CheckpointStatus before, Duration every) {
+        boolean isFirst = generation == 0 && before.atMs() == 0;
+        return isFirst ? every : Collections.min(List.of(every, FIRST_STEP_DELAY));
     }
 
     private void serve() throws IOException, InterruptedException {

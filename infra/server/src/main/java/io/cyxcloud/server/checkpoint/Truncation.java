@@ -49,6 +49,7 @@ final class Truncation {
     private long deletedBefore;
     private long nextSweepNs;
     private boolean hasOrphans;
+    private boolean hasDeletedUnreadable;
     private long purgedBeforeMs;
 
     Truncation(
@@ -129,6 +130,33 @@ final class Truncation {
             LOG.info("Deleted {} files before checkpoint {}", deleted.size(), deletedBefore);
         }
         return List.copyOf(deleted);
+    }
+
+    /**
+     * Deletes the files of earlier generations that the nodes no longer have, once per term. The
+     * log has lost their deletion, so they would count as lost data until the second checkpoint.
+     * Call it only if this generation has a verified checkpoint.
+     *
+     * @return whether there were any
+     */
+    boolean deleteUnreadable() throws InterruptedException {
+        if (log.generation() == 0 || hasDeletedUnreadable) {
+            return false;
+        }
+        requireSameLog();
+        try {
+            Set<String> names = new TreeSet<>(context.files().list("logs/"));
+            names.removeIf(name -> name.startsWith("logs/" + log + "/"));
+            context.files().nodeFiles().exhaustive().list("logs/").forEach(names::remove);
+            for (String name : names) {
+                context.files().delete(name);
+            }
+            hasDeletedUnreadable = true;
+            return !names.isEmpty();
+        } catch (IOException e) {
+            LOG.info("The files of earlier logs cannot be checked yet: {}", e.getMessage());
+            return false;
+        }
     }
 
     /**

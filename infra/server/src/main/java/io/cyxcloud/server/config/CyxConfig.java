@@ -35,8 +35,7 @@ public record CyxConfig(
         @Doc("metrics and health endpoints (plain HTTP) of every process except the broker")
                 Metrics metrics,
         @Doc("OpenTelemetry request tracing") Traces traces,
-        @Doc("machine that `cyxcloud server` runs") ServerConfig server,
-        @Doc("development cluster that `cyxcloud dev` runs") Dev dev) {
+        @Doc("machine that `cyxcloud server` runs") ServerConfig server) {
     /** Kafka clients use this process's certificate, unless a security protocol is configured. */
     public CyxConfig {
         kafka = kafka.withProperties(ClusterTls.clientProperties(kafka.properties(), tls.files()));
@@ -51,9 +50,7 @@ public record CyxConfig(
                                     + " for clusters that share a Kafka; cannot be changed once the topics exist")
                     @Default("")
                     String topicPrefix,
-            @Doc(
-                            "replication factor of the topics that `topics create` creates; dev"
-                                    + " uses one replica per broker, up to 3")
+            @Doc("replication factor of the topics that `topics create` creates")
                     @Default("3")
                     @Range(min = 1, max = 9)
                     int replicationFactor,
@@ -128,13 +125,8 @@ public record CyxConfig(
     /** The embedded Kafka broker, which runs in KRaft combined mode (broker and controller). */
     public record Broker(
             @Doc("address to listen on and advertise to clients") @Default("127.0.0.1") String host,
-            @Doc("client port; 0 in dev: choose a free port on first start")
-                    @Default("9092")
-                    @Range(min = 0, max = 65_535)
-                    int port,
-            @Doc("KRaft controller port; 0 in dev: choose a free port on first start")
-                    @Default("9093")
-                    @Range(min = 0, max = 65_535)
+            @Doc("client port") @Default("9092") @Range(min = 0, max = 65_535) int port,
+            @Doc("KRaft controller port") @Default("9093") @Range(min = 0, max = 65_535)
                     int controllerPort,
             @Doc("broker id, unique in the cluster") @Default("1") @Range(min = 1, max = 1000)
                     int id,
@@ -233,9 +225,7 @@ public record CyxConfig(
     /** Settings of a metadata instance. */
     public record Placement(
             @Doc("address of the query server") @Default("127.0.0.1") String host,
-            @Doc("port of the query server; 0 in dev: choose a free port on first start")
-                    @Default("7001")
-                    @Range(min = 0, max = 65_535)
+            @Doc("port of the query server") @Default("7001") @Range(min = 0, max = 65_535)
                     int port,
             @Doc("directory of the state stores, which can be rebuilt from the log and the nodes")
                     @Default("data/placement")
@@ -360,10 +350,7 @@ public record CyxConfig(
     /** Settings of the S3 gateway. */
     public record Gateway(
             @Doc("address to listen on") @Default("127.0.0.1") String host,
-            @Doc("port to listen on; 0 in dev: choose a free port on first start")
-                    @Default("9000")
-                    @Range(min = 0, max = 65_535)
-                    int port,
+            @Doc("port to listen on") @Default("9000") @Range(min = 0, max = 65_535) int port,
             @Doc("default region for new buckets; see cluster.regions") @Default("us-east-1")
                     String region,
             @Doc(
@@ -441,7 +428,7 @@ public record CyxConfig(
                     @Default("")
                     Map<String, String> tokenIssuers,
             @Doc(
-                            "where a browser that opens the endpoint's root is redirected: a URL, or a port on the same host; empty: nowhere, except that server and dev use their console")
+                            "where a browser that opens the endpoint's root is redirected: a URL, or a port on the same host; empty: nowhere, except that a server uses its console")
                     @Default("")
                     String console,
             @Doc("file with the root access key and secret, mode 600") @Default("data/credentials")
@@ -452,10 +439,7 @@ public record CyxConfig(
             @Doc("address to listen on; with TLS if gateway.tlsCertificate is set")
                     @Default("127.0.0.1")
                     String host,
-            @Doc("port to listen on; dev chooses a free port if this one is in use")
-                    @Default("9001")
-                    @Range(min = 0, max = 65_535)
-                    int port,
+            @Doc("port to listen on") @Default("9001") @Range(min = 0, max = 65_535) int port,
             @Doc("URL at which the console reaches a gateway; empty: gateway.host and gateway.port")
                     @Default("")
                     String gateway,
@@ -482,8 +466,7 @@ public record CyxConfig(
     /** Settings of the PostgreSQL projection. */
     public record Projection(
             @Doc(
-                            "database URL, as jdbc:postgresql://HOST:PORT/NAME; empty in dev: start"
-                                    + " a local database")
+                            "database URL, as jdbc:postgresql://HOST:PORT/NAME; a server runs the projection if it is set")
                     @Default("")
                     String jdbcUrl,
             @Doc("database user; empty: the user in the URL, or the operating system user")
@@ -587,7 +570,7 @@ public record CyxConfig(
     public record Metrics(
             @Doc("address to listen on") @Default("127.0.0.1") String host,
             @Doc(
-                            "port to listen on; 0: 9600 for dev, 9601 placement, 9602 node, 9603"
+                            "port to listen on; 0: 9600 for server, 9601 placement, 9602 node, 9603"
                                     + " repair, 9604 gateway, 9605 console, 9606 projection, 9607"
                                     + " notifications, 9608 relay, or a free port if that one is in"
                                     + " use")
@@ -609,47 +592,4 @@ public record CyxConfig(
                     @Default("1000")
                     @Range(min = 0, max = 1_000_000)
                     int perMillion) {}
-
-    /** Settings of the single-machine development cluster. */
-    public record Dev(
-            @Doc("directory for all cluster data") @Default("data") Path dataDir,
-            @Doc(
-                            "port of the first node; the others use consecutive ports; 0: choose"
-                                    + " free ports on first start")
-                    @Default("7101")
-                    @Range(min = 0, max = 65_000)
-                    int nodePort,
-            @Doc("maximum bytes that each node stores; 0: an equal share of the disk") @Default("0")
-                    ByteSize nodeCapacity,
-            @Doc(
-                            "number of storage nodes, spread over the datacenters; can only be"
-                                    + " increased once there is data")
-                    @Default("14")
-                    @Range(min = 1, max = 200)
-                    int nodes,
-            @Doc("number of datacenters; cannot be changed once there is data")
-                    @Default("4")
-                    @Range(min = 1, max = 6)
-                    int datacenters,
-            @Doc(
-                            "number of brokers; 0: use the Kafka at kafka.bootstrapServers; cannot be changed after the first start")
-                    @Default("1")
-                    @Range(min = 0, max = 5)
-                    int brokers,
-            @Doc("number of metadata instances; if more than one, each runs in a separate process")
-                    @Default("1")
-                    @Range(min = 1, max = 9)
-                    int placements,
-            @Doc("number of gateways; if more than one, each runs in a separate process")
-                    @Default("1")
-                    @Range(min = 1, max = 9)
-                    int gateways,
-            @Doc("run the web console") @Default("true") boolean console,
-            @Doc("run the PostgreSQL projection; see the projection section") @Default("false")
-                    boolean projection,
-            @Doc("run each role in a separate process") @Default("false") boolean processes,
-            @Doc("comma-separated additional JVM flags for child processes") @Default("")
-                    List<String> javaFlags,
-            @Doc("restart child processes that exit unexpectedly") @Default("true")
-                    boolean restart) {}
 }

@@ -2,6 +2,7 @@ package io.cyxcloud.server.context;
 
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.ingest.keys.KeyRing;
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -253,6 +255,15 @@ public final class ProcessContext implements AutoCloseable {
         var _ =
                 new StateCounts(route(config), timeout)
                         .alerts(MetadataTable.OBJECTS, metadata(config).objectPartitions());
+    }
+
+    /** Returns the chunk counts of all partitions. Fails as a call of {@link Metadata} does. */
+    public List<ChunkCount> chunkCounts() {
+        Metadata client = metadata(config);
+        return IntStream.range(0, client.chunkPartitions())
+                .boxed()
+                .flatMap(partition -> client.chunkCounts(partition).stream())
+                .toList();
     }
 
     /** Declares that a placement role will run here, so that earlier queries wait for it. */

@@ -19,7 +19,6 @@ import java.util.stream.Stream;
  * so that there is no content to tear or corrupt. Format 1 had no such file.
  */
 public enum DataFormat {
-    DEV("dev.yaml"),
     BROKER("meta.properties"),
     NODE("segments"),
     PLACEMENT("cyx-placement"),
@@ -99,7 +98,7 @@ public enum DataFormat {
             case PLACEMENT, REPAIR ->
                     "If the log has the current format, move the directory away: the state is"
                             + " rebuilt from the log. Otherwise run the version that wrote it.";
-            case DEV, BROKER, NODE ->
+            case BROKER, NODE ->
                     "Use an empty directory. To keep the objects, run the version that wrote them,"
                             + " and copy them to a new cluster with an S3 client.";
         };

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.DoubleSupplier;
@@ -31,11 +32,18 @@ public final class MeterGroup implements AutoCloseable {
 
     private final MeterRegistry registry;
     private final List<Runnable> beforeScrapes;
-    private final Queue<Meter> meters = new ConcurrentLinkedQueue<>();
+
+    /** A role that hangs on a disk may close its group after its successor has registered. */
+    private final Map<Meter.Id, MeterGroup> owners;
+
     private final Queue<Runnable> refreshers = new ConcurrentLinkedQueue<>();
     private final Queue<MultiGauge> multiGauges = new ConcurrentLinkedQueue<>();
 
-    MeterGroup(MeterRegistry registry, List<Runnable> beforeScrapes) {
+    MeterGroup(
+            MeterRegistry registry,
+            List<Runnable> beforeScrapes,
+            Map<Meter.Id, MeterGroup> owners) {
+        this.owners = owners;
         this.registry = registry;
         this.beforeScrapes = beforeScrapes;
     }
@@ -50,6 +58,7 @@ public final class MeterGroup implements AutoCloseable {
 
     /** Registers a counter whose value is maintained elsewhere. */
     void functionCounter(Metric metric, DoubleSupplier value, Object... labelValues) {
+        removeEarlier(metric, Metric.Type.COUNTER, labelValues);
         var _ =
                 track(
                         FunctionCounter.builder(
@@ -62,6 +71,7 @@ public final class MeterGroup implements AutoCloseable {
     }
 
     void gauge(Metric metric, Supplier<Number> value, Object... labelValues) {
+        removeEarlier(metric, Metric.Type.GAUGE, labelValues);
         var _ =
                 track(
                         Gauge.builder(metric.meterName(Metric.Type.GAUGE), value)
@@ -100,11 +110,23 @@ public final class MeterGroup implements AutoCloseable {
     public void close() {
         beforeScrapes.removeAll(refreshers);
         multiGauges.forEach(multiGauge -> multiGauge.register(List.of(), true));
-        meters.forEach(registry::remove);
+        for (Meter.Id id : List.copyOf(owners.keySet())) {
+            if (owners.remove(id, this)) {
+                registry.remove(id);
+            }
+        }
+    }
+
+    /** The registry would keep reading the value from the first role that registered the meter. */
+    private void removeEarlier(Metric metric, Metric.Type type, Object... labelValues) {
+        registry.find(metric.meterName(type))
+                .tags(metric.tags(labelValues))
+                .meters()
+                .forEach(registry::remove);
     }
 
     private <T extends Meter> T track(T meter) {
-        meters.add(meter);
+        owners.put(meter.getId(), this);
         return meter;
     }
 }

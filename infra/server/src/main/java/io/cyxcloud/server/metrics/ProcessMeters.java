@@ -1,5 +1,6 @@
 package io.cyxcloud.server.metrics;
 
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -10,6 +11,8 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +27,7 @@ public final class ProcessMeters implements AutoCloseable {
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final List<Runnable> beforeScrapes = new CopyOnWriteArrayList<>();
+    private final Map<Meter.Id, MeterGroup> owners = new ConcurrentHashMap<>();
     private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
 
     /** Registers the JVM and Kafka client metrics. */
@@ -40,7 +44,7 @@ public final class ProcessMeters implements AutoCloseable {
 
     /** Creates a group for one role's meters. The role must close the group. */
     public MeterGroup group() {
-        return new MeterGroup(registry, beforeScrapes);
+        return new MeterGroup(registry, beforeScrapes, owners);
     }
 
     /** Returns the current values of all meters. */

@@ -37,7 +37,7 @@ public final class ProcessMonitor implements AutoCloseable {
     /**
      * Starts serving on the configured address.
      *
-     * @param kind the role that this process runs, or {@code dev}
+     * @param kind the role that this process runs, or {@code server}
      * @param defaultPort the port to use if none is configured; if it is taken, any free port is
      *     used
      * @throws OperatorException if the configured address cannot be bound

@@ -8,8 +8,8 @@ import java.time.Clock;
 import java.util.function.Supplier;
 
 /**
- * A directory with a cluster's secrets, as {@code server}, {@code dev} and {@code init} create
- * them. One process at a time may create files in it.
+ * A directory with a cluster's secrets, as {@code server} and {@code init} create them. One process
+ * at a time may create files in it.
  */
 public record SecretsDirectory(Path root) {
     /** Returns the directory of the {@link CertificateAuthority}. */

@@ -7,7 +7,7 @@ import ch.qos.logback.core.spi.FilterReply;
 import org.apache.kafka.common.errors.NotControllerException;
 
 /**
- * Drops the two errors that Kafka logs in normal operation, and keeps the other messages of their
+ * Drops the errors that Kafka logs in normal operation, and keeps the other messages of their
  * loggers. Logback creates it. Thread-safe.
  */
 public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
@@ -21,6 +21,10 @@ public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
                                     .endsWith("to exist, but it was missing. Creating...");
                     // A request has arrived during an election. Its sender retries.
                     case "kafka.server.ControllerApis" -> isNotController(event);
+                    // Kafka indexes the records that a replica has fetched before its start.
+                    case "org.apache.kafka.storage.internals.log.LogLoader" ->
+                            String.valueOf(event.getFormattedMessage())
+                                    .contains("Could not find offset index file");
                     default -> false;
                 };
         return expected ? FilterReply.DENY : FilterReply.NEUTRAL;

@@ -26,10 +26,7 @@ public final class LogSetup {
         }
     }
 
-    /**
-     * Creates the log directory durably. Logback would create it, and the {@code dev} data
-     * directory above it, without a sync.
-     */
+    /** Creates the log directory durably. Logback would create it without a sync. */
     private static void createDirectory(Path file) {
         try {
             DurableFiles.createParents(file);

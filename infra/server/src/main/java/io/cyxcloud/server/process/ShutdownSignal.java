@@ -5,12 +5,12 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blocks the main thread until shutdown is requested by SIGINT, SIGTERM or, in a child process, the
- * parent. Create it on the main thread. A request during startup interrupts that thread.
+ * Blocks the main thread until shutdown is requested by SIGINT or SIGTERM. Create it on the main
+ * thread. A request during startup interrupts that thread.
  */
 public final class ShutdownSignal {
     /** The process halts if a graceful shutdown takes longer than this. */
-    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(35);
 
     private final CountDownLatch requested = new CountDownLatch(1);
     private final Thread main = Thread.currentThread();
@@ -19,14 +19,10 @@ public final class ShutdownSignal {
 
     private ShutdownSignal() {}
 
-    /** Installs the signal handlers and, in a child process, watches the parent. */
-    public static ShutdownSignal install(boolean child) {
+    /** Installs the signal handlers. */
+    public static ShutdownSignal install() {
         ShutdownSignal stop = new ShutdownSignal();
         Signals.onStop(stop::request);
-        if (child) {
-            Signals.ignoreInterrupt();
-            ParentWatch.start(stop::request);
-        }
         return stop;
     }
 
@@ -89,6 +85,6 @@ public final class ShutdownSignal {
             return;
         }
         System.err.println("cyxcloud: shutdown timed out, halting");
-        ChildProcess.killAllAndHalt(1);
+        Runtime.getRuntime().halt(1);
     }
 }

@@ -14,7 +14,7 @@ public final class Signals {
 
     /**
      * Runs {@code stop} on a separate thread on SIGINT or SIGTERM. A second signal kills this
-     * process and its children immediately.
+     * process immediately.
      */
     public static void onStop(Runnable stop) {
         Object handler;
@@ -32,7 +32,7 @@ public final class Signals {
                                 if (first.getAndSet(false)) {
                                     stop.run();
                                 } else {
-                                    ChildProcess.killAllAndHalt(130);
+                                    Runtime.getRuntime().halt(130);
                                 }
                                 return null;
                             });
@@ -41,18 +41,6 @@ public final class Signals {
         }
         handle("INT", handler);
         handle("TERM", handler);
-    }
-
-    /**
-     * Ignores SIGINT. Ctrl-C reaches every process of the terminal, but a child must keep running
-     * until its parent has stopped the processes that depend on it.
-     */
-    public static void ignoreInterrupt() {
-        try {
-            handle("INT", Class.forName(HANDLER).getField("SIG_IGN").get(null));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     private static void handle(String name, Object handler) {

@@ -22,7 +22,6 @@ import io.cyxcloud.shardstore.node.NodeIdentity;
 import io.cyxcloud.shardstore.node.StorageNode;
 import io.cyxcloud.shardstore.node.StorageNodeConfig;
 import io.cyxcloud.shardstore.node.StorageNodeLimits;
-import io.cyxcloud.shardstore.reconcile.DamageCheck;
 import io.cyxcloud.shardstore.reconcile.MetadataInventory;
 import io.cyxcloud.shardstore.reconcile.ReconcileLimits;
 import io.cyxcloud.shardstore.reconcile.Reconciliation;
@@ -90,16 +89,11 @@ public final class NodeRole {
                                     context.heartbeats(),
                                     context.netThreads(),
                                     context.localNodes(),
-                                    context.traces().ofNode(nodeConfig.id(), meters)));
+                                    context.traces().ofNode(nodeConfig.id(), meters),
+                                    isLabelled));
             var _ = started.duplicateDetected().thenAccept(context::roleFailed);
-            Optional<DamageCheck> damage =
-                    isLabelled
-                            ? Optional.of(
-                                    started.watchDamage(
-                                            new EventLogShardSink(context.backgroundLog())))
-                            : Optional.empty();
             started.consumeCommands(context.kafka());
-            parts.add(reconciliation(config, context, nodeConfig.id(), started, damage));
+            parts.add(reconciliation(config, context, nodeConfig.id(), started));
             meters.watch(parts.add(context.meters()), started);
             HealthChecks health = context.healthChecks();
             if (isLabelled) {
@@ -153,11 +147,7 @@ public final class NodeRole {
     }
 
     private static Reconciliation reconciliation(
-            CyxConfig config,
-            ProcessContext context,
-            NodeId id,
-            StorageNode node,
-            Optional<DamageCheck> damage) {
+            CyxConfig config, ProcessContext context, NodeId id, StorageNode node) {
         MetadataInventory.Source known =
                 new MetadataShardSource(() -> context.metadata(config), id);
         return new Reconciliation(
@@ -166,7 +156,7 @@ public final class NodeRole {
                 new MetadataInventory(known),
                 new EventLogShardSink(context.backgroundLog()),
                 ReconcileLimits.of(config.node().reconcileEvery()),
-                damage);
+                node.damageCheck());
     }
 
     /**

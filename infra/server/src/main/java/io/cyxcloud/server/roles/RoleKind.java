@@ -7,54 +7,22 @@ import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.metrics.ProcessMonitor;
 import io.cyxcloud.server.process.StartupWatch;
-import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The roles of a cluster in startup order; they stop in reverse order. The JVM flags are sized for
- * one process per role, all on one machine.
- */
+/** The roles of a cluster in startup order; they stop in reverse order. */
 public enum RoleKind {
-    BROKER(
-            0,
-            "-Xms192m",
-            "-Xmn96m",
-            "-Xmx400m",
-            "-XX:MaxDirectMemorySize=64m",
-            "-XX:ReservedCodeCacheSize=64m"),
-    RELAY(0, "-Xmx64m", "-XX:MaxDirectMemorySize=256m", "-XX:ReservedCodeCacheSize=48m"),
-    // The launcher script explains these flags.
-    PLACEMENT(
-            1,
-            "-Xmn352m",
-            "-XX:SurvivorRatio=20",
-            "-Xmx672m",
-            "-XX:MaxDirectMemorySize=64m",
-            "-XX:ReservedCodeCacheSize=64m"),
-    // Sized for 14 nodes on a machine.
-    NODE(2, "-Xmx96m", "-XX:MaxDirectMemorySize=96m", "-XX:ReservedCodeCacheSize=48m"),
-    REPAIR(3, "-Xmx192m", "-XX:MaxDirectMemorySize=128m", "-XX:ReservedCodeCacheSize=64m"),
-    GATEWAY(4, "-Xmx384m", "-XX:MaxDirectMemorySize=384m", "-XX:ReservedCodeCacheSize=64m"),
-    CONSOLE(5, "-Xmx320m", "-XX:MaxDirectMemorySize=192m", "-XX:ReservedCodeCacheSize=48m"),
-    PROJECTION(5, "-Xmx256m", "-XX:MaxDirectMemorySize=64m", "-XX:ReservedCodeCacheSize=48m"),
-    NOTIFICATIONS(5, "-Xmx128m", "-XX:MaxDirectMemorySize=48m", "-XX:ReservedCodeCacheSize=48m");
-
-    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
-    private final List<String> javaFlags;
-
-    private final int stage;
-
-    RoleKind(int stage, String... javaFlags) {
-        this.stage = stage;
-        this.javaFlags = List.of(javaFlags);
-    }
-
-    public List<String> javaFlags() {
-        return javaFlags;
-    }
+    BROKER,
+    RELAY,
+    PLACEMENT,
+    NODE,
+    REPAIR,
+    GATEWAY,
+    CONSOLE,
+    PROJECTION,
+    NOTIFICATIONS;
 
     /** Returns the default port for metrics and health checks. */
     private int metricsPort() {
@@ -69,14 +37,6 @@ public enum RoleKind {
             case NOTIFICATIONS -> 9_607;
             case RELAY -> 9_608;
         };
-    }
-
-    /**
-     * Returns the startup stage. A role depends on the lower stages, so it starts after them and
-     * stops before them.
-     */
-    public int stage() {
-        return stage;
     }
 
     /** Returns the {@code cyxcloud} subcommand that runs this role. */

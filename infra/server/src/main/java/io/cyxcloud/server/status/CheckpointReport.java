@@ -10,6 +10,9 @@ public final class CheckpointReport {
     private static final String NO_STATUS =
             "no checkpoint leader has reported; see log.checkpoints";
 
+    /** A backup can exist without a report, after a crash or a recovery. */
+    private static final String UNCONFIRMED = "not confirmed yet";
+
     private CheckpointReport() {}
 
     /** Returns one line for each value. */
@@ -29,7 +32,12 @@ public final class CheckpointReport {
                                         status.checkpointNumber(),
                                         StatusReport.size(status.checkpointBytes()),
                                         time(status.checkpointMs(), nowMs)));
-        line(out, "recovery point", time(status.recoveryPointMs(), nowMs));
+        line(
+                out,
+                "recovery point",
+                status.recoveryPointMs() == 0
+                        ? UNCONFIRMED
+                        : time(status.recoveryPointMs(), nowMs));
         line(out, "purged up to", time(status.purgedBeforeMs(), nowMs));
         line(out, "reported", time(status.atMs(), nowMs));
         line(out, "in progress", status.activity());
@@ -45,7 +53,9 @@ public final class CheckpointReport {
                         .formatted(
                                 size(status),
                                 age(status.checkpointMs(), nowMs),
-                                age(status.recoveryPointMs(), nowMs));
+                                status.recoveryPointMs() == 0
+                                        ? UNCONFIRMED
+                                        : age(status.recoveryPointMs(), nowMs));
     }
 
     private static String size(CheckpointStatus status) {

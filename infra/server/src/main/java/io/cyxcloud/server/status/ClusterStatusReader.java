@@ -37,6 +37,7 @@ import io.cyxcloud.server.status.core.HealthVerdict;
 import io.cyxcloud.server.status.core.LogRates;
 import io.cyxcloud.server.status.core.LogRedundancy;
 import io.cyxcloud.server.status.core.NodeSpace;
+import io.cyxcloud.server.status.core.NodeStatus;
 import io.cyxcloud.server.status.core.NodesFold;
 import io.cyxcloud.server.status.core.RedundancySummary;
 import io.cyxcloud.server.status.core.RepairInFlight;
@@ -72,6 +73,11 @@ public final class ClusterStatusReader implements AutoCloseable {
     /** Ten heartbeats. A node that is silent for longer is shown with its cluster map data only. */
     private static final Duration HEARTBEAT_LOOKBACK = Duration.ofSeconds(10);
 
+    /** After a start, nodes normally confirm their shards within this time. */
+    private static final Duration CONFIRMATION_WAIT = Duration.ofSeconds(2);
+
+    private static final Duration CONFIRMATION_POLL = Duration.ofMillis(100);
+
     /** The duration of a repair lease. */
     private static final Duration REPAIR_LOOKBACK = Duration.ofMinutes(5);
 
@@ -98,6 +104,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     private final CyxConfig config;
     private final KafkaAccess kafka;
     private final Duration patience;
+    private final long startedMs;
     private final Supplier<List<String>> findings;
     private final CloseableStack sources = new CloseableStack();
     private final NodesFold nodes = new NodesFold();
@@ -117,7 +124,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     /**
      * Creates a reader, which connects on first use.
      *
-     * @param patience how long each part is tried; counts take about five microseconds per chunk
+     * @param patience how long each part is tried; counts take about ten microseconds per chunk
      * @param findings returns the faults that this process knows without the log; must not block
      */
     public ClusterStatusReader(
@@ -125,9 +132,20 @@ public final class ClusterStatusReader implements AutoCloseable {
             KafkaAccess kafka,
             Duration patience,
             Supplier<List<String>> findings) {
+        this(config, kafka, patience, 0, findings);
+    }
+
+    /** Ignores the heartbeats before a Unix time, because they may precede a crash. */
+    private ClusterStatusReader(
+            CyxConfig config,
+            KafkaAccess kafka,
+            Duration patience,
+            long startedMs,
+            Supplier<List<String>> findings) {
         this.config = config;
         this.kafka = kafka.withShortTimeout();
         this.patience = patience;
+        this.startedMs = startedMs;
         this.findings = findings;
         this.map = source(this::connectMap);
         this.feed = source(this::connectFeed);
@@ -170,12 +188,19 @@ public final class ClusterStatusReader implements AutoCloseable {
             ProcessContext context, CyxConfig config, Supplier<List<String>> findings) {
         return context.shared(
                 ClusterStatusReader.class,
-                () -> new ClusterStatusReader(config, context.kafka(), PATIENCE, findings));
+                () ->
+                        new ClusterStatusReader(
+                                config,
+                                context.kafka(),
+                                PATIENCE,
+                                System.currentTimeMillis(),
+                                findings));
     }
 
     /** Returns what is known within a time. The verdict names what is not. */
     public ClusterStatus read(Duration timeout) throws InterruptedException {
-        long endNs = System.nanoTime() + timeout.toNanos();
+        long startNs = System.nanoTime();
+        long endNs = startNs + timeout.toNanos();
         var mapRead = map.start();
         var feedRead = feed.start();
         var quarantineRead = quarantine.start();
@@ -213,8 +238,10 @@ public final class ClusterStatusReader implements AutoCloseable {
         Optional<LogRedundancy> logReplicas = await(replicasRead, endNs);
         LogRates perSecond = await(ratesRead, endNs).orElse(new LogRates(0, 0));
         await(disksRead, endNs).or(brokerDisks::last).ifPresent(alerts::addAll);
+        awaitConfirmations(startNs + Math.min(timeout.toNanos(), CONFIRMATION_WAIT.toNanos()));
 
         long nowMs = System.currentTimeMillis();
+        long countAgeMs = count.map(one -> Math.max(0, nowMs - one.atMs())).orElse(0L);
         NodeSpace.alert(nodes.map()).ifPresent(alerts::add);
         folded.integrity().alert().ifPresent(alerts::add);
         ofPartitions.ifPresent(alerts::addAll);
@@ -224,9 +251,8 @@ public final class ClusterStatusReader implements AutoCloseable {
         return new ClusterStatus(
                 nowMs,
                 nodes.map(),
-                nodes.nodes(),
-                count.map(one -> RedundancySummary.of(one.chunks(), nowMs - one.atMs()))
-                        .orElse(null),
+                nodes.nodes(countAgeMs),
+                count.map(one -> RedundancySummary.of(one.chunks(), countAgeMs)).orElse(null),
                 totals.orElse(null),
                 pending.orElse(null),
                 folded.repairs(),
@@ -242,6 +268,14 @@ public final class ClusterStatusReader implements AutoCloseable {
     @Override
     public void close() {
         sources.close();
+    }
+
+    private void awaitConfirmations(long endNs) throws InterruptedException {
+        while (nodes.nodes().stream().anyMatch(NodeStatus::isUnchecked)
+                && endNs - System.nanoTime() > CONFIRMATION_POLL.toNanos()) {
+            Thread.sleep(CONFIRMATION_POLL);
+            var _ = await(feed.start(), endNs);
+        }
     }
 
     private static String cause(Future<?> read) {
@@ -279,15 +313,21 @@ public final class ClusterStatusReader implements AutoCloseable {
 
     private Connection<Folded> connectFeed() {
         long nowMs = System.currentTimeMillis();
+        long heartbeatsMs = Math.max(startedMs, nowMs - HEARTBEAT_LOOKBACK.toMillis());
         var events =
                 new EventFeed(
                         kafka,
                         Map.of(
-                                Topics.LOG_INTEGRITY, 0L,
-                                Topics.ERASURES, 0L,
-                                Topics.HEARTBEATS, nowMs - HEARTBEAT_LOOKBACK.toMillis(),
-                                Topics.REPAIR_COMMANDS, nowMs - REPAIR_LOOKBACK.toMillis(),
-                                Topics.REPAIR_EVENTS, nowMs - REPAIR_LOOKBACK.toMillis()));
+                                Topics.LOG_INTEGRITY,
+                                0L,
+                                Topics.ERASURES,
+                                0L,
+                                Topics.HEARTBEATS,
+                                heartbeatsMs,
+                                Topics.REPAIR_COMMANDS,
+                                nowMs - REPAIR_LOOKBACK.toMillis(),
+                                Topics.REPAIR_EVENTS,
+                                nowMs - REPAIR_LOOKBACK.toMillis()));
         Folds folds = new Folds();
         return new Connection<>(() -> folds.read(events), events::closeIdle);
     }
@@ -361,10 +401,12 @@ public final class ClusterStatusReader implements AutoCloseable {
         return alerts;
     }
 
-    private Count count(Metadata from) {
-        long epoch = nodes.map().epoch();
-        StateCounts.Counted<ChunkCount> counted = from.counts().chunks(from.chunkPartitions());
-        return new Count(counted.counts(), System.currentTimeMillis() - counted.ageMs(), epoch);
+    private Count count(Metadata from) throws ExecutionException, InterruptedException {
+        ClusterMap layout = map.start().get();
+        long startMs = System.currentTimeMillis();
+        var counted = from.counts().chunks(from.chunkPartitions(), layout.nodes());
+        long atMs = Math.min(startMs, System.currentTimeMillis() - counted.ageMs());
+        return new Count(counted.counts(), atMs, layout.epoch());
     }
 
     private boolean isCurrent(Count count) {

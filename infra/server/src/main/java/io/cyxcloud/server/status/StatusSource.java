@@ -17,12 +17,12 @@ import org.slf4j.LoggerFactory;
  * One part of the status, read on its own thread so that a caller can stop waiting. Callers share
  * the read in flight. It connects on first use, and again after a failed read. Thread-safe.
  */
-final class StatusSource<T> implements AutoCloseable {
+public final class StatusSource<T> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StatusSource.class);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
     /** An open client. One thread uses it at a time. */
-    record Connection<T>(Callable<T> read, Runnable close) {}
+    public record Connection<T>(Callable<T> read, Runnable close) {}
 
     private final Callable<Connection<T>> connect;
     private final Duration patience;
@@ -33,13 +33,13 @@ final class StatusSource<T> implements AutoCloseable {
     private boolean closed;
 
     /** Creates a source that retries Kafka's transient errors for as long as {@code patience}. */
-    StatusSource(Duration patience, Callable<Connection<T>> connect) {
+    public StatusSource(Duration patience, Callable<Connection<T>> connect) {
         this.patience = patience;
         this.connect = connect;
     }
 
     /** Returns the read in flight, or starts one. Does not block. */
-    synchronized Future<T> start() {
+    public synchronized Future<T> start() {
         if (closed) {
             throw new IllegalStateException("the status reader is closed");
         }

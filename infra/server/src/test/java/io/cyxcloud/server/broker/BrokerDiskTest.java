@@ -3,6 +3,11 @@ package io.cyxcloud.server.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.server.machine.core.DiskName;
+import io.cyxcloud.server.machine.log.core.BrokerIds;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,7 +30,8 @@ final class BrokerDiskTest {
     })
     void alertsEarlyAndRejectsWritesLate(long total, long free, long configured, String state) {
         long freeBytesMin = BrokerDisk.freeBytesMin(total << 20, configured << 20);
-        BrokerDisk disk = new BrokerDisk(1, "/log", total << 20, free << 20, freeBytesMin);
+        BrokerDisk disk =
+                new BrokerDisk("broker 1", "/log", total << 20, free << 20, freeBytesMin, false);
 
         assertThat(disk.isFull()).isEqualTo(state.equals("full"));
         assertThat(
@@ -34,5 +40,29 @@ final class BrokerDiskTest {
                                 .map(full -> full ? "full" : "low")
                                 .orElse("ok"))
                 .isEqualTo(state);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "m1-d1 m1-d2 m1-d3, 1, false",
+        "m1-d1 m2-d1 m3-d1, 1, false",
+        "m1-d1 m1-d2 m1-d3, 2, true",
+        "m1-d1 m1-d2 m2-d1, 1, true",
+        "m1-d1 m1-d2, 1, true",
+        "m1-d1, 1, true"
+    })
+    void aFullDiskRejectsWritesOnlyIfTheLogNeedsIt(String names, int fullCount, boolean rejects) {
+        Map<Integer, BrokerDisk> disks = new HashMap<>();
+        for (String name : names.split(" ", -1)) {
+            disks.put(
+                    BrokerIds.unused(DiskName.parse(name).orElseThrow(), List.of()).orElseThrow(),
+                    new BrokerDisk(
+                            name, "/log", 100, disks.size() < fullCount ? 0 : 90, 10, false));
+        }
+
+        List<BrokerDisk> judged = BrokerDisk.tolerateOneFull(disks);
+
+        assertThat(judged.stream().anyMatch(BrokerDisk::isFull)).isEqualTo(rejects);
+        assertThat(judged).filteredOn(disk -> disk.alert().isPresent()).hasSize(fullCount);
     }
 }

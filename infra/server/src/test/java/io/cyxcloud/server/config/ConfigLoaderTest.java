@@ -91,7 +91,7 @@ class ConfigLoaderTest {
                         + " as",
                 "ingest: {chunkSize: -4} | ingest.chunkSize: '-4' is invalid, expected a size such"
                         + " as",
-                "dev: {restart: maybe}  | dev.restart: 'maybe' is invalid, expected true or false",
+                "log: {checkpoints: maybe} | log.checkpoints: 'maybe' is invalid, expected true or false",
                 "gateway: [             | line 1",
                 "just text              | expected sections"
             })

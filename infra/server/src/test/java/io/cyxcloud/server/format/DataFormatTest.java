@@ -19,11 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
 class DataFormatTest {
     private static final Map<DataFormat, String> DATA =
             Map.of(
-                    DataFormat.DEV, "dev.yaml",
-                    DataFormat.BROKER, "meta.properties",
-                    DataFormat.NODE, "segments",
-                    DataFormat.PLACEMENT, PlacementService.APPLICATION_ID,
-                    DataFormat.REPAIR, RepairService.APPLICATION_ID);
+                    DataFormat.BROKER,
+                    "meta.properties",
+                    DataFormat.NODE,
+                    "segments",
+                    DataFormat.PLACEMENT,
+                    PlacementService.APPLICATION_ID,
+                    DataFormat.REPAIR,
+                    RepairService.APPLICATION_ID);
 
     @TempDir private Path root;
 

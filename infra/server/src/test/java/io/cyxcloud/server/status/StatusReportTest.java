@@ -29,7 +29,7 @@ class StatusReportTest {
                                         new NodeEndpoint("127.0.0.1", 7_000 + i),
                                         100,
                                         NodeHealth.FAILED))
-                        .map(info -> new NodeStatus(info, null, 0))
+                        .map(info -> new NodeStatus(info, null, 0, false))
                         .toList();
         ClusterStatus status =
                 new ClusterStatus(

@@ -19,6 +19,7 @@ import io.cyxcloud.server.broker.TopicDefinition;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -44,6 +45,7 @@ public final class LogRestore {
      * @param checkpoint the number of the checkpoint that was used; 0 if none
      * @param recoveryPointMs every change that was acknowledged before this time is restored; Unix
      *     ms
+     * @param replicas the later changes that were restored too
      */
     public record Result(
             String log,
@@ -51,16 +53,22 @@ public final class LogRestore {
             int stepCount,
             long rowCount,
             long recordCount,
-            long recoveryPointMs) {
+            long recoveryPointMs,
+            ReplicaTail.Result replicas) {
         /** Returns the outcome that a plan has. */
         public static Result of(RestorePlan plan) {
+            return of(plan, ReplicaTail.Result.NONE);
+        }
+
+        private static Result of(RestorePlan plan, ReplicaTail.Result replicas) {
             return new Result(
                     plan.backup().id().toString(),
                     plan.checkpoint() == null ? 0 : plan.checkpoint().number(),
                     plan.steps().size(),
                     plan.rowCount(),
                     plan.recordCount(),
-                    plan.recoveryPointMs());
+                    plan.recoveryPointMs(),
+                    replicas);
         }
     }
 
@@ -99,7 +107,7 @@ public final class LogRestore {
      */
     public Result run(BackupStore root, @Nullable LogId wanted, boolean acceptLoss)
             throws IOException, InterruptedException {
-        return restore(root, plan(root, wanted, acceptLoss));
+        return restore(root, plan(root, wanted, acceptLoss), List.of());
     }
 
     /** Carries out the first half of {@link #run}, which verifies the files and needs no broker. */
@@ -121,8 +129,12 @@ public final class LogRestore {
         return plan;
     }
 
-    /** Carries out the second half of {@link #run}. */
-    public Result restore(BackupStore root, RestorePlan plan)
+    /**
+     * Carries out the second half of {@link #run}.
+     *
+     * @param replicas the directories of stopped replicas, which may have later records
+     */
+    public Result restore(BackupStore root, RestorePlan plan, List<Path> replicas)
             throws IOException, InterruptedException {
         long generation =
                 1 + LogBackup.logs(root).stream().mapToLong(LogId::generation).max().orElse(0);
@@ -131,31 +143,33 @@ public final class LogRestore {
             RestoreTarget target = new RestoreTarget(admin, config);
             target.begin(partitionCounts(plan));
             try {
-                write(admin, plan, starts);
+                ReplicaTail.Result tail = write(admin, plan, starts, replicas);
                 restoreGroupOffsets(admin, plan);
                 startGeneration(generation);
                 target.finish();
+                return Result.of(plan, tail);
             } catch (IOException | OperatorException | LogUnavailableException | KafkaException e) {
                 throw new OperatorException(
-                        "the restore failed: %s. To try again, %s"
+                        "the restore failed: %s. To try again: %s"
                                 .formatted(e.getMessage(), TopicDefinition.RETRY_IMPORT_ADVICE),
                         e);
             }
         }
-        return Result.of(plan);
     }
 
-    private void write(Admin admin, RestorePlan plan, Map<TopicPartition, Long> starts)
+    private ReplicaTail.Result write(
+            Admin admin, RestorePlan plan, Map<TopicPartition, Long> starts, List<Path> replicas)
             throws IOException, InterruptedException {
         try (LogWriter writer = new LogWriter(kafka, admin, progress)) {
             writer.startAt(starts);
             progress.accept(
                     "restoring %,d records and %,d rows"
                             .formatted(plan.recordCount(), plan.rowCount()));
-            plan.readRecords(writer::append);
+            ReplicaTail.Result tail = ReplicaTail.readAll(plan, replicas, writer::append);
             writer.endAt(Offsets.byPartition(plan.endOffsets()));
             writer.writeChangelogs(plan, plan.stores(), config.replicationFactor(), true);
             writer.finish();
+            return tail;
         }
     }
 

@@ -21,9 +21,11 @@ import io.cyxcloud.server.config.sections.KeySection;
 import io.cyxcloud.server.config.sections.TlsSection;
 import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.ShardClientConfig;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +79,15 @@ public final class NodeBackup implements BackupStore, AutoCloseable {
         return new NodeBackup(resources ->
                 NodeFiles.ofDisks(
                         resources.add(OfflineDisks.open(directories, progress)), keys(config)));
+    }
+
+    /** Reads from the disks of stopped servers. A new disk has no shards yet. */
+    public static NodeBackup ofServers(
+            CyxConfig config, List<Disk> disks, Consumer<String> progress) {
+        return ofDisks(
+                config,
+                disks.stream().map(Disk::shards).filter(Files::isDirectory).toList(),
+                progress);
     }
 
     /** Returns whether the nodes hold any backup. Needs no key. */

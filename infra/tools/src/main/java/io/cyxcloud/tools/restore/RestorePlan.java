@@ -2,6 +2,7 @@ package io.cyxcloud.tools.restore;
 
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.log.StateRow;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.backup.LogBackup;
 import io.cyxcloud.server.backup.ManifestChain;
 import io.cyxcloud.server.backup.Offsets;
@@ -9,7 +10,10 @@ import io.cyxcloud.server.backup.core.BackupFile;
 import io.cyxcloud.server.backup.core.CheckpointManifest;
 import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.server.backup.core.StoreImage;
+import io.cyxcloud.server.broker.recovery.PartitionRemains;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -95,6 +99,18 @@ public record RestorePlan(
         for (BackupFile file : image.files()) {
             backup.read(file, LogBackup.ROWS, sink);
         }
+    }
+
+    /** Returns those of the brokers' directories that are replicas of this log. */
+    public List<Path> replicasAmong(List<Path> directories) throws IOException {
+        List<Path> replicas = new ArrayList<>();
+        for (Path directory : directories) {
+            if (PartitionRemains.hasTopic(
+                    directory, Topics.LOG_INTEGRITY.name(), backup.id().cluster())) {
+                replicas.add(directory);
+            }
+        }
+        return replicas;
     }
 
     RestorePlan withLoss(String reason) {

@@ -421,7 +421,7 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public List<ChunkCount> chunkCounts(int partition) {
-        var query = new FindChunkCounts(partition);
+        var query = new FindChunkCounts(partition, List.of());
         return client.query(query, ChunkCountsResponse.class, Deadline.in(deadline)).counts();
     }
 

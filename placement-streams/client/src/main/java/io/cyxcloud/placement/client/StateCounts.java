@@ -14,6 +14,7 @@ import io.cyxcloud.events.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.events.query.MetadataResponse.ObjectCountsResponse;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.ObjectCount;
+import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
@@ -66,15 +67,16 @@ public final class StateCounts implements AutoCloseable {
     }
 
     /**
-     * Returns chunk counts by shard availability.
+     * Returns chunk counts by shard availability, and the failures of these nodes that they
+     * survive.
      *
      * @throws io.cyxcloud.placement.api.MetadataUnavailableException if a partition does not
      *     respond within the deadline
      */
-    public Counted<ChunkCount> chunks(int partitionCount) {
+    public Counted<ChunkCount> chunks(int partitionCount, List<NodeInfo> nodes) {
         return queryAllPartitions(
                 partitionCount,
-                FindChunkCounts::new,
+                partition -> new FindChunkCounts(partition, nodes),
                 ChunkCountsResponse.class,
                 ChunkCountsResponse::counts,
                 ChunkCountsResponse::ageMs);

@@ -16,9 +16,9 @@ public record QueryPeer(String role, String name) {
     /** Returns the identity in the peer's verified certificate, or empty if there is none. */
     public static Optional<QueryPeer> of(HttpConnection connection) {
         try {
-            if (!connection.isSsl()
-                    || !(connection.peerCertificates().getFirst()
-                            instanceof X509Certificate certificate)) {
+            // A connection that has just closed has no chain.
+            var chain = connection.isSsl() ? connection.peerCertificates() : null;
+            if (chain == null || !(chain.getFirst() instanceof X509Certificate certificate)) {
                 return Optional.empty();
             }
             return of(certificate);

@@ -16,7 +16,9 @@ import io.vertx.core.net.SSLOptions;
 import io.vertx.core.net.ServerSSLOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -121,8 +123,11 @@ public final class QueryTls {
     /** Returns whether the peer's certificate is currently revoked. */
     public boolean isRevoked(HttpConnection connection) {
         try {
-            return connection.peerCertificates().getFirst() instanceof X509Certificate certificate
-                    && snapshot.isRevoked(certificate);
+            List<Certificate> chain = connection.peerCertificates();
+            // A connection that has just closed has no chain, and must not pass for a trusted one.
+            return chain == null
+                    || (chain.getFirst() instanceof X509Certificate certificate
+                            && snapshot.isRevoked(certificate));
         } catch (SSLPeerUnverifiedException e) {
             return false; // A peer without a certificate has no identity to revoke.
         }

@@ -11,6 +11,7 @@ import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.state.StreamPhase;
 import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.chunk.core.ChunkDecider;
 import io.cyxcloud.placement.chunk.core.ChunkDecision;
 import io.cyxcloud.placement.chunk.core.GarbageDecider;
@@ -153,7 +154,10 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
                         ofStream instanceof StreamEvent.ForPack ofPack
                                 ? packs.apply(row, ofPack, trims.latest())
                                 : copies.apply(row, ofStream);
-                if (after.phase() != StreamPhase.KEPT && after.isOwned()) {
+                // A deleted system file is also abandoned, which a rebuild may fold first.
+                if (after.phase() != StreamPhase.KEPT
+                        && after.isOwned()
+                        && !SystemBucket.owns(ofStream.stream())) {
                     LOG.error(
                             "stream {} is referenced although it was released", ofStream.stream());
                 }

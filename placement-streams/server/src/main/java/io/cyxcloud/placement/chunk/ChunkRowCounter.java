@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.placement.chunk.core.ChunkTally;
 import io.cyxcloud.placement.chunk.core.UnavailableNodes;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
@@ -13,10 +14,11 @@ import org.apache.kafka.common.utils.Bytes;
  * is visited.
  */
 final class ChunkRowCounter implements CachedRowCounter.Tally<List<ChunkCount>> {
-    private final ChunkTally tally = new ChunkTally();
+    private final ChunkTally tally;
     private final Supplier<UnavailableNodes> unavailable;
 
-    ChunkRowCounter(Supplier<UnavailableNodes> unavailable) {
+    ChunkRowCounter(Supplier<UnavailableNodes> unavailable, List<NodeInfo> nodes) {
+        this.tally = new ChunkTally(nodes);
         this.unavailable = unavailable;
     }
 

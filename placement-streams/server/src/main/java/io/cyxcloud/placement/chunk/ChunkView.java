@@ -20,6 +20,7 @@ import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
 import io.cyxcloud.placement.chunk.core.RemnantRules;
@@ -57,6 +58,9 @@ public final class ChunkView implements PartitionView {
      */
     private volatile long purgedMs;
 
+    /** The fold does not know where the nodes are, so the queries for counts supply that. */
+    private volatile List<NodeInfo> nodes = List.of();
+
     /**
      * Creates a view.
      *
@@ -80,7 +84,7 @@ public final class ChunkView implements PartitionView {
         this.unavailable = status::unavailable;
         this.counts =
                 new CachedRowCounter<>(
-                        open, rows, 'c', () -> new ChunkRowCounter(status::unavailable));
+                        open, rows, 'c', () -> new ChunkRowCounter(status::unavailable, nodes));
     }
 
     @Override
@@ -101,8 +105,11 @@ public final class ChunkView implements PartitionView {
         return digests;
     }
 
-    /** Returns the counter of this partition's chunks. */
-    public CachedRowCounter<List<ChunkCount>> counts() {
+    /** Returns the counter of this partition's chunks. Later scans use these nodes, if any. */
+    public CachedRowCounter<List<ChunkCount>> counts(List<NodeInfo> located) {
+        if (!located.isEmpty()) {
+            nodes = located;
+        }
         return counts;
     }
 

@@ -85,7 +85,8 @@ public final class MembershipAggregate implements Aggregate<Void> {
                 new MembershipDecider(
                         map == null ? limits.emittedOffsets().clusterMap() : map,
                         limits.membership(),
-                        limits.chunkPartitionCount());
+                        limits.chunkPartitionCount(),
+                        limits.listening());
         context.schedule(TICK, this::tick);
     }
 

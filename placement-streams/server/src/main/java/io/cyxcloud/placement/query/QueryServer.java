@@ -94,7 +94,6 @@ public final class QueryServer implements AutoCloseable {
 
     @Override
     public void close() {
-        executor.close();
         try {
             vertx.close()
                     .toCompletionStage()
@@ -105,6 +104,7 @@ public final class QueryServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        executor.close();
     }
 
     private static HttpServerOptions options(ServerSSLOptions tls) {

@@ -249,7 +249,7 @@ public final class QueryService implements MetadataRoute {
                 case FindGenerations find -> generations(find, wait);
                 case RelocationQuery ofPacker -> executeRelocationQuery(ofPacker, wait);
                 case FindDigest find -> digest(find, wait.deadlineNs());
-                case FindChunkCounts find -> counts(find, wait.deadlineNs());
+                case FindChunkCounts find -> counts(find, wait);
                 case FindObjectCounts find -> counts(find, wait.deadlineNs());
                 case FindAlerts find ->
                         new AlertsResponse(served.open(find.table(), find.partition()).alerts());
@@ -472,9 +472,11 @@ public final class QueryService implements MetadataRoute {
         return new DigestResponse(served.digests(find.table(), find.partition()).take(deadlineNs));
     }
 
-    private MetadataResponse counts(FindChunkCounts find, long deadlineNs)
-            throws InterruptedException, TimeoutException {
-        var counted = served.chunk(find.partition()).counts().take(deadlineNs);
+    private MetadataResponse counts(FindChunkCounts find, WaitPolicy wait)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        ChunkView view = served.chunk(find.partition());
+        barrier.awaitCaughtUp(view.shardEvents(), Topics.SHARD_EVENTS, wait);
+        var counted = view.counts(find.nodes()).take(wait.deadlineNs());
         return new ChunkCountsResponse(counted.counts(), counted.ageMs());
     }
 

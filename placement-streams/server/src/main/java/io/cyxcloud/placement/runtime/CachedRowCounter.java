@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the type of the resulting counts
  */
 public final class CachedRowCounter<C> {
-    /** About two milliseconds for chunk rows, which bounds how long closing the partition waits. */
+    /** About 5 ms for chunk rows, which bounds how long closing the partition waits. */
     private static final int ROWS_PER_STEP = 500;
 
     private static final int CACHE_TIME_FACTOR = 9;

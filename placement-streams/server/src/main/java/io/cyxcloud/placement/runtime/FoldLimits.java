@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.runtime;
 
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.placement.membership.core.ListeningClock;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import java.util.function.IntConsumer;
 
@@ -12,6 +13,7 @@ import java.util.function.IntConsumer;
  * @param sendIdleTick appends a {@code IdleTick} command to an idle object partition; must not
  *     block for long
  * @param emittedOffsets queried by tasks that start with an empty store
+ * @param listening shared by the successive membership tasks of an instance
  */
 public record FoldLimits(
         MembershipLimits membership,
@@ -19,7 +21,8 @@ public record FoldLimits(
         int objectPartitionCount,
         int chunkPartitionCount,
         IntConsumer sendIdleTick,
-        EmittedOffsets emittedOffsets) {
+        EmittedOffsets emittedOffsets,
+        ListeningClock listening) {
     /** Creates the configuration for a log without previously emitted events. */
     public FoldLimits(
             MembershipLimits membership,
@@ -33,6 +36,7 @@ public record FoldLimits(
                 objectPartitionCount,
                 chunkPartitionCount,
                 sendIdleTick,
-                EmittedOffsets.NONE);
+                EmittedOffsets.NONE,
+                new ListeningClock());
     }
 }

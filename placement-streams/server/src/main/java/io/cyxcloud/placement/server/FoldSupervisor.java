@@ -146,10 +146,20 @@ final class FoldSupervisor implements AutoCloseable {
     }
 
     /**
+     * Leaves the partitions to other instances, with nothing slow between the last command and
+     * that.
+     */
+    void handOver() {
+        stopSupervising();
+        drain();
+        stopFolds();
+    }
+
+    /**
      * Applies no more commands, and gives clients time to fetch the outcomes of the last ones. The
      * next owner could not tell all of them.
      */
-    void drain() {
+    private void drain() {
         KafkaStreams running = streams;
         if (running != null && running.state() == KafkaStreams.State.RUNNING) {
             running.pause();
@@ -163,6 +173,12 @@ final class FoldSupervisor implements AutoCloseable {
 
     @Override
     public void close() {
+        stopSupervising();
+        stopFolds();
+        integrity.close();
+    }
+
+    private void stopSupervising() {
         closed = true;
         thread.interrupt();
         try {
@@ -170,8 +186,6 @@ final class FoldSupervisor implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        stopFolds();
-        integrity.close();
     }
 
     private void run() {

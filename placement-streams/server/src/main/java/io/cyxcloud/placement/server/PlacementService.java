@@ -24,6 +24,7 @@ import io.cyxcloud.placement.endoffsets.KafkaEndOffsets;
 import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.integrity.FoldClients;
 import io.cyxcloud.placement.lifecycle.LifecycleSweep;
+import io.cyxcloud.placement.membership.core.ListeningClock;
 import io.cyxcloud.placement.query.ArchiveEndpoint;
 import io.cyxcloud.placement.query.ObservedRoute;
 import io.cyxcloud.placement.query.QueryListener;
@@ -326,11 +327,11 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
     private void stop() {
         monitor.close();
         lifecycles.close();
+        backoff.close();
         if (hasPeers()) {
-            folds.drain();
+            folds.handOver();
         }
         server.close();
-        backoff.close();
         folds.close();
         stores.close();
 
@@ -379,7 +380,8 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
                 log.partitionCount(Topics.OBJECT_COMMANDS),
                 log.partitionCount(Topics.PLACEMENTS),
                 partition -> sendIdleTick(log, partition),
-                new KafkaEmittedOffsets(this::liveBrokers));
+                new KafkaEmittedOffsets(this::liveBrokers),
+                new ListeningClock());
     }
 
     private static void sendIdleTick(EventLog log, int partition) {

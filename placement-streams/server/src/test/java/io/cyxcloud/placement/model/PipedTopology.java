@@ -17,6 +17,7 @@ import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.placement.membership.core.ListeningClock;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.EmittedOffsets;
@@ -64,7 +65,8 @@ final class PipedTopology implements AutoCloseable {
                         1,
                         1,
                         _ -> {},
-                        emittedOffsets);
+                        emittedOffsets,
+                        new ListeningClock());
         driver =
                 new TopologyTestDriver(
                         PlacementTopology.build(served, limits),

@@ -121,7 +121,7 @@ class ReencodeScheduleTest {
         ClusterMap map = map(4, NodeHealth.HEALTHY);
         StorageClass single = StandardClass.of(map(1, NodeHealth.HEALTHY));
         StorageClass mirror = StandardClass.of(map(2, NodeHealth.HEALTHY));
-        var belowQuorum = new ChunkCount(ChunkCoding.of(mirror), 1, 0, true, 1, 7);
+        var belowQuorum = new ChunkCount(ChunkCoding.of(mirror), 1, 0, true, 1, 7, List.of());
 
         StoredSchemes stored =
                 StoredSchemes.of(
@@ -147,7 +147,8 @@ class ReencodeScheduleTest {
                 rules.scheme().parityShards(),
                 false,
                 1,
-                bytes);
+                bytes,
+                List.of());
     }
 
     private ClusterMap map(int nodeCount, NodeHealth ofFirst) {

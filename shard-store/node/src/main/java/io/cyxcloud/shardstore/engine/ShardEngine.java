@@ -97,6 +97,7 @@ public final class ShardEngine implements AutoCloseable {
     private final CloseGuard closeGuard = new CloseGuard(damage);
     private final LatencyWindow writeLatencies = new LatencyWindow();
     private final EngineListener listener;
+    private volatile boolean hasReplayEnded;
     private volatile @Nullable String lostReason;
 
     /**
@@ -453,6 +454,15 @@ public final class ShardEngine implements AutoCloseable {
             index.markPublished(upTo);
             return true;
         });
+    }
+
+    /** Notes that no more changes from before {@link #openedAt} will be published. */
+    public void endReplay() {
+        hasReplayEnded = true;
+    }
+
+    public boolean hasReplayEnded() {
+        return hasReplayEnded;
     }
 
     /**

@@ -48,6 +48,15 @@ public final class HeartbeatSender implements AutoCloseable {
         thread.execute(() -> tick(period.toNanos()));
     }
 
+    /** Sends an additional heartbeat. Does not block. */
+    public void sendNow() {
+        try {
+            thread.execute(this::sendHeartbeat);
+        } catch (RejectedExecutionException e) {
+            // The sender is closed.
+        }
+    }
+
     private void tick(long periodNanos) {
         sendHeartbeat();
         try {

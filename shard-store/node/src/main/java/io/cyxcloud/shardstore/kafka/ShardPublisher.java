@@ -218,6 +218,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
                 checkpointEnabled = false;
                 LOG.error("node {}: failed to republish changes from before the restart", node, e);
             }
+            engine.endReplay();
             publishLoop(engine);
         } catch (InterruptedException | StoppedException e) {
             LOG.info(

@@ -68,6 +68,7 @@ public final class StorageNode implements AutoCloseable {
      * @param threads event loops shared by the nodes of a process; not closed by the node
      * @param localNodes lists the node while it runs, for the clients in this process
      * @param listener receives completed operations
+     * @param checksDamage whether the caller runs {@link #damageCheck}; needs a single disk
      * @throws StorageDirectoryException if a directory is in use, unreadable or owned by another
      *     node, or if the node is already running elsewhere
      * @throws IOException if the TLS files cannot be read or the endpoint cannot be bound
@@ -79,13 +80,15 @@ public final class StorageNode implements AutoCloseable {
             HeartbeatSource heartbeats,
             NetThreads threads,
             LocalNodes localNodes,
-            OperationListener listener)
+            OperationListener listener,
+            boolean checksDamage)
             throws IOException {
         return start(
                 config,
                 new EventLogShardSink(log),
                 heartbeats,
                 InstantSource.system(),
+                checksDamage,
                 handler ->
                         ServerListener.of(
                                 config,
@@ -99,6 +102,7 @@ public final class StorageNode implements AutoCloseable {
             ShardEventSink eventSink,
             HeartbeatSource heartbeats,
             InstantSource clock,
+            boolean checksDamage,
             ShardListener.Factory listener)
             throws IOException {
         NodeDisks disks = NodeDisks.open(config, eventSink, clock);
@@ -122,7 +126,7 @@ public final class StorageNode implements AutoCloseable {
             StorageNode node =
                     new StorageNode(
                             config, clock, start, disks, shards, serving, deletions, resources);
-            node.startServing(eventSink, duplicates);
+            node.startServing(eventSink, duplicates, checksDamage);
             return node;
         } catch (IOException | RuntimeException e) {
             resources.close();
@@ -149,13 +153,24 @@ public final class StorageNode implements AutoCloseable {
         this.resources = resources;
     }
 
-    private void startServing(ShardEventSink eventSink, DuplicateNodeMonitor duplicates)
+    private void startServing(
+            ShardEventSink eventSink, DuplicateNodeMonitor duplicates, boolean checksDamage)
             throws IOException {
         listener.start();
         disks.start();
         HeartbeatSender heartbeat =
                 resources.add(
                         new HeartbeatSender(config.id().value(), eventSink, this::buildHeartbeat));
+        if (checksDamage) {
+            damage =
+                    new DamageCheck(
+                            config.id(),
+                            disks.engines().getFirst(),
+                            disks,
+                            config.dataDirs().getFirst(),
+                            eventSink,
+                            heartbeat::sendNow);
+        }
         heartbeat.start(config.limits().heartbeatPeriod());
         var _ =
                 duplicates
@@ -182,21 +197,9 @@ public final class StorageNode implements AutoCloseable {
         deletions.execute(command);
     }
 
-    /**
-     * Creates the check of a node with one disk, whose state the heartbeats then report. The caller
-     * runs it.
-     */
-    public DamageCheck watchDamage(ShardEventSink eventSink) {
-        DamageCheck check =
-                new DamageCheck(
-                        config.id(),
-                        disks.engines().getFirst(),
-                        disks,
-                        config.dataDirs().getFirst(),
-                        eventSink);
-        check.poll();
-        damage = check;
-        return check;
+    /** Returns the check whose state the heartbeats report, if one was requested. */
+    public Optional<DamageCheck> damageCheck() {
+        return Optional.ofNullable(damage);
     }
 
     /** Returns the disks, for inventories and audits. */
@@ -266,7 +269,7 @@ public final class StorageNode implements AutoCloseable {
                 health instanceof EngineHealth.Failed(String reason) ? reason : "",
                 report.readP99Us(),
                 report.writeP99Us(),
-                damage != null && damage.isPending() ? Heartbeat.SUSPECT : report.scrubPermille(),
+                damage == null ? report.scrubPermille() : damage.progress(report.scrubPermille()),
                 report.corruptCount(),
                 report.liveBytes(),
                 gatewayReads.count(),

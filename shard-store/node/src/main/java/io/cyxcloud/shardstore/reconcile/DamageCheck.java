@@ -2,6 +2,7 @@ package io.cyxcloud.shardstore.reconcile;
 
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Finds all lost and corrupt shards of a disk soon after any sign of damage, so that they are
  * repaired before another disk fails (D441). Lost shards are also sought after every start, because
  * recovery cannot tell them from unfinished writes. A marker file makes the check survive a
- * restart, and lets others request it. Used by one thread, except for {@link #isPending}.
+ * restart, and lets others request it. Used by one thread, except for {@link #progress}.
  */
 public final class DamageCheck {
     /** The name of the marker in a node's directory. */
@@ -41,7 +43,9 @@ public final class DamageCheck {
     private final LocalShards shards;
     private final Path marker;
     private final ShardEventSink eventSink;
-    private boolean isInventoryChecked;
+    private final Runnable onChecked;
+    private final AtomicBoolean isEndUnreported = new AtomicBoolean();
+    private volatile boolean isInventoryChecked;
     private volatile boolean isPending;
 
     /** Takes the only disk of a node. */
@@ -50,23 +54,35 @@ public final class DamageCheck {
             ShardEngine engine,
             LocalShards shards,
             Path directory,
-            ShardEventSink eventSink) {
+            ShardEventSink eventSink,
+            Runnable onChecked) {
         this.self = self;
         this.engine = engine;
         this.shards = shards;
         this.marker = directory.resolve(MARKER);
         this.eventSink = eventSink;
+        this.onChecked = onChecked;
     }
 
-    /** Returns whether the disk may have damage that is not reported yet. */
-    public boolean isPending() {
-        return isPending;
+    /**
+     * Returns the scrub progress for the next heartbeat. One more is suspect after the damage has
+     * been reported, which tells readers from when on a count includes it.
+     */
+    public int progress(int scrubPermille) {
+        boolean isChecked = isInventoryChecked; // read first, because it is written last
+        if ((isChecked && engine.damage().isPresent())
+                || isPending
+                || isEndUnreported.getAndSet(false)) {
+            return Heartbeat.SUSPECT;
+        }
+        return isChecked ? scrubPermille : Heartbeat.UNCHECKED;
     }
 
     /** Takes note of new signs of damage. */
-    public void poll() {
-        if (engine.damage().take()) {
-            request();
+    private void poll() {
+        if (engine.damage().isPresent()) {
+            request(); // first, so that no heartbeat sees neither
+            var _ = engine.damage().take();
         }
         if (Files.exists(marker)) {
             isPending = true;
@@ -81,12 +97,10 @@ public final class DamageCheck {
     void step(IntSupplier lost, ReconcileSleeper sleeper) throws IOException {
         poll();
         // A ShardStored that is published again after a restart would undo an earlier report.
-        if ((isInventoryChecked && !isPending)
-                || engine.published().compareTo(engine.openedAt()) < 0) {
+        if ((isInventoryChecked && !isPending) || !engine.hasReplayEnded()) {
             return;
         }
         int lostCount = lost.getAsInt();
-        isInventoryChecked = true;
         if (lostCount > 0) {
             request();
         }
@@ -97,9 +111,15 @@ public final class DamageCheck {
                     self,
                     lostCount,
                     corruptCount);
+            if (engine.damage().isPresent()) {
+                return; // It may concern a shard that this pass had already read.
+            }
             Files.deleteIfExists(marker);
+            isEndUnreported.set(true);
             isPending = false;
         }
+        isInventoryChecked = true;
+        onChecked.run();
     }
 
     private void request() {

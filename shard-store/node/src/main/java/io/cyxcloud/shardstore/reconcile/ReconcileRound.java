@@ -123,7 +123,12 @@ final class ReconcileRound {
      * them.
      */
     int reportLost() {
-        scan(pair -> pair.onDisk() == null && pair.known() != null && pair.known().isExpected());
+        scan(pair ->
+                pair.onDisk() == null
+                        && pair.known() != null
+                        && pair.known().isExpected()
+                        // A shard that was written after the listing needs no time to settle.
+                        && disks.stat(pair.shard()).isEmpty());
         return missingPublished;
     }
 

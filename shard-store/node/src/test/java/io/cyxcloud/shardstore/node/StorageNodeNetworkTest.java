@@ -165,6 +165,7 @@ final class StorageNodeNetworkTest {
                 log,
                 log,
                 InstantSource.system(),
+                false,
                 handler -> ServerListener.of(config, handler, threads, new LocalNodes()));
     }
 

@@ -126,6 +126,7 @@ final class StorageNodeTest {
                         eventLog,
                         eventLog,
                         () -> NOW,
+                        false,
                         handler -> listener = new FakeListener(handler, 7001));
     }
 
@@ -352,6 +353,7 @@ final class StorageNodeTest {
                         eventLog,
                         eventLog,
                         () -> NOW,
+                        false,
                         handler -> {
                             listener = new FakeListener(handler, 7001);
                             listener.advertisedEndpoint = Optional.empty();
@@ -571,6 +573,7 @@ final class StorageNodeTest {
                                 eventLog,
                                 beating,
                                 () -> NOW,
+                                false,
                                 handler -> new FakeListener(handler, 7002)))
                 .isInstanceOf(StorageDirectoryException.class)
                 .hasMessageStartingWith("node dc1-r1-n1 is already running at 127.0.0.1:7001");
@@ -583,6 +586,7 @@ final class StorageNodeTest {
                         eventLog,
                         eventLog,
                         () -> NOW,
+                        false,
                         handler -> new FakeListener(handler, 7002))
                 .close();
     }
@@ -597,6 +601,7 @@ final class StorageNodeTest {
                         eventLog,
                         eventLog,
                         () -> NOW.plusMillis(1),
+                        false,
                         handler -> new FakeListener(handler, 7002));
 
         assertThat(second.duplicateDetected().get(10, TimeUnit.SECONDS)).contains("127.0.0.1:7001");

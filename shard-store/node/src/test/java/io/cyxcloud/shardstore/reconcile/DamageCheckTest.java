@@ -79,10 +79,33 @@ final class DamageCheckTest {
     @Test
     void oneCorruptReadRevealsAllDamage() throws IOException {
         try (ShardEngine engine = filled(root)) {
-            damage(root, ".seg", FileDamage.ZEROED);
+            damage(root, ".seg", FileDamage.BLANK);
             assertThatThrownBy(() -> TestShards.read(engine, 2, 0, 1))
                     .hasMessageContaining("CORRUPT");
             assertThat(checkAndRepair(engine, root)).isEqualTo(COUNT);
+        }
+    }
+
+    @Test
+    void diskStaysSuspectFromASignUntilAPassWithoutOne() throws IOException {
+        try (ShardEngine engine = filled(root)) {
+            Node node = new Node(engine, new HashSet<>());
+            DamageCheck check = new DamageCheck(NODE, engine, node, root, node, () -> {});
+            engine.endReplay();
+            check.step(() -> 0, _ -> {});
+            assertThat(check.progress(7)).isEqualTo(7);
+
+            engine.damage().add();
+            assertThat(check.progress(7)).isEqualTo(Heartbeat.SUSPECT);
+
+            check.step(() -> 0, _ -> engine.damage().add());
+            assertThat(List.of(check.progress(7), check.progress(7)))
+                    .containsOnly(Heartbeat.SUSPECT);
+            assertThat(root.resolve(DamageCheck.MARKER)).exists();
+
+            check.step(() -> 0, _ -> {});
+            assertThat(List.of(check.progress(7), check.progress(7)))
+                    .containsExactly(Heartbeat.SUSPECT, 7);
         }
     }
 
@@ -128,10 +151,12 @@ final class DamageCheckTest {
                         InstantSource.system(),
                         ReconcileLimits.of(Duration.ofDays(1)),
                         _ -> {});
-        DamageCheck check = new DamageCheck(NODE, engine, node, directory, node);
-        engine.markPublished(engine.openedAt());
+        DamageCheck check = new DamageCheck(NODE, engine, node, directory, node, () -> {});
+        assertThat(check.progress(7)).isEqualTo(Heartbeat.UNCHECKED);
+        engine.endReplay();
         check.step(round::reportLost, _ -> {});
-        assertThat(check.isPending()).isFalse();
+        assertThat(check.progress(7)).isEqualTo(Heartbeat.SUSPECT);
+        assertThat(check.progress(7)).isEqualTo(7);
         assertThat(directory.resolve(DamageCheck.MARKER)).doesNotExist();
         for (int number = 0; number < COUNT; number++) {
             if (node.reported.contains(TestShards.id(number))) {

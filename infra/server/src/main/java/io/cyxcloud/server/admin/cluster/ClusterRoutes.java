@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 
 /** Implements the endpoints for status, nodes, machines and background work. */
 public final class ClusterRoutes {
-    /** Enough time for two metadata instances to count ten million chunks. */
-    private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(60);
+    /** A count that takes longer resumes with the next command. */
+    private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(15);
 
     /** A node with no heartbeat in this window is shown with its cluster map entry only. */
     private static final long HEARTBEAT_WINDOW_MS = 10_000;

@@ -70,7 +70,7 @@ final class MachineRoutes {
                 .orElseThrow(() ->
                         AdminException.conflict(
                                 cluster.isServing()
-                                        ? "this console is not part of a 'cyxcloud server'. A dev cluster and separate roles have no machines: start, drain and remove nodes instead"
+                                        ? "this console is not part of a 'cyxcloud server'. Separate roles have no machines: start, drain and remove nodes instead"
                                         : "found no running 'cyxcloud server'. Run this command on one of the cluster's machines, as the server's user; --data DISK selects the server"));
     }
 

@@ -1,5 +1,6 @@
 package io.cyxcloud.server.broker.recovery;
 
+import io.cyxcloud.server.broker.CommitMarks;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -18,6 +19,11 @@ public record LogPartition(String topic, int index, String topicId, boolean comp
         if (!topic.matches("[\\w.-]+") || index < 0) {
             throw new IllegalArgumentException("invalid partition " + topic + "-" + index);
         }
+    }
+
+    /** Returns its key among the {@link CommitMarks}. */
+    String markKey() {
+        return CommitMarks.key(topicId, index);
     }
 
     /** Returns the name of its directory. */

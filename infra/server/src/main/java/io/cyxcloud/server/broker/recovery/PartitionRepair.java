@@ -48,6 +48,7 @@ final class PartitionRepair {
                 scan.segments().stream()
                         .filter(one ->
                                 one.intactEnd() > Math.max(one.base(), plan.start())
+                                        && one.intactEnd() <= plan.end()
                                         && plan.keeps(one.base(), one.intactEnd()))
                         .toList();
         try {

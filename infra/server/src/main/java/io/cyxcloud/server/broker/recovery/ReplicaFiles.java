@@ -1,6 +1,7 @@
 package io.cyxcloud.server.broker.recovery;
 
 import io.cyxcloud.server.broker.BrokerDirectory;
+import io.cyxcloud.server.broker.CommitMarks;
 import io.cyxcloud.server.broker.MetadataReplay;
 import io.cyxcloud.server.broker.recovery.core.PartitionCopy;
 import java.io.ByteArrayOutputStream;
@@ -154,6 +155,9 @@ public record ReplicaFiles(Path root) implements ReplicaSource {
                 .damagedSnapshots()
                 .forEach(file -> damage.add(file.getFileName() + " is damaged"));
         Scanner scanner = scanner();
+        if (!scanner.marks.isIntact()) {
+            damage.add(CommitMarks.FILE_NAME + " is damaged");
+        }
         for (LogPartition partition :
                 Stream.concat(Stream.of(LogPartition.CONTROLLER), partitions.stream()).toList()) {
             try {
@@ -214,22 +218,25 @@ public record ReplicaFiles(Path root) implements ReplicaSource {
         private final Map<String, Long> starts;
         private final Map<String, Long> synced;
         private final Map<String, Long> committed;
+        private final CommitMarks marks;
         private final boolean isClosed = new BrokerDirectory(root).isStoppedCleanly();
 
         private Scanner() throws IOException {
             starts = CheckpointTable.read(root.resolve(STARTS));
             synced = CheckpointTable.read(root.resolve(SYNCED));
             committed = CheckpointTable.read(root.resolve(COMMITTED));
+            marks = CommitMarks.read(root);
         }
 
         PartitionScan open(LogPartition partition) throws IOException {
+            long mark = marks.offsets().getOrDefault(partition.markKey(), 0L);
             if (partition.equals(LogPartition.CONTROLLER)) {
                 // A broker that has had partitions has read them from this log.
                 return new PartitionScan(
                         directory(partition),
                         partition,
                         controller().snapshotEnd(),
-                        synced.isEmpty() ? 0 : 1,
+                        Math.max(mark, synced.isEmpty() ? 0 : 1),
                         isClosed);
             }
             String row = row(partition);
@@ -240,7 +247,7 @@ public record ReplicaFiles(Path root) implements ReplicaSource {
                     directory(partition),
                     partition,
                     starts.getOrDefault(row, 0L),
-                    durableEnd,
+                    Math.max(mark, durableEnd),
                     isClosed);
         }
     }

@@ -3,6 +3,7 @@ package io.cyxcloud.server.broker.recovery;
 import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.server.broker.CommitMarks;
 import io.cyxcloud.server.broker.MetadataReplay;
 import io.cyxcloud.server.broker.TopicDefinition;
 import io.cyxcloud.server.broker.recovery.ReplicaSource.Suffix;
@@ -57,12 +58,12 @@ public final class ReplicaRecovery {
         public enum Kind {
             /** A replica that has not responded may supply what is missing. */
             PEER_MISSING,
-            /**
-             * No log reaches back to the replica's snapshot. The others may have later snapshots.
-             */
+            /** The controller cannot continue from its files, although the others may. */
             CONTROLLER_LOG_LOST,
             /** Records of a topic are damaged on every replica. */
-            RECORDS_LOST
+            RECORDS_LOST,
+            /** The others have continued without records that this replica saw committed. */
+            DIVERGED
         }
 
         private final Kind kind;
@@ -82,12 +83,17 @@ public final class ReplicaRecovery {
     private final ReplicaFiles files;
     private final List<Peer> peers;
     private final Quorum quorum;
-    private final Map<String, PartitionCopy> repaired = new HashMap<>();
+    private final CommitMarks marks;
+    private final Map<LogPartition, RepairPlan> repaired = new HashMap<>();
     private final List<String> damage = new ArrayList<>();
     private Set<Integer> voters = Set.of();
 
-    public ReplicaRecovery(ReplicaFiles files, List<Peer> peers, Quorum quorum) {
+    /** Why every voter must take part until the end, or empty if a majority suffices. */
+    private String doubt = "";
+
+    public ReplicaRecovery(ReplicaFiles files, List<Peer> peers, Quorum quorum) throws IOException {
         this.files = files;
+        this.marks = CommitMarks.read(files.root());
         this.peers = new ArrayList<>(peers);
         this.quorum = quorum;
     }
@@ -110,9 +116,25 @@ public final class ReplicaRecovery {
         repairControllerLog(controllers);
         MetadataReplay metadata = files.metadata();
         voters = metadata.voters();
-        require(false, "");
-        if (isRolledBack || hasLostVote(own, controllers)) {
-            require(true, isRolledBack ? "it was rolled back, and " : "its vote is damaged, and ");
+        requireQuorum();
+        if (!marks.isIntact() && !files.isUnused()) {
+            requireAll("its commit marks are damaged");
+        }
+        boolean mayVoteTwice = isRolledBack || hasLostVote(own, controllers);
+        if (mayVoteTwice) {
+            requireAll(isRolledBack ? "it was rolled back" : "its vote is damaged");
+        }
+        // Only a voter can raise the quorum's epoch. An observer that is ahead waits for good.
+        if (!voters.isEmpty()
+                && !voters.contains(own.id())
+                && (mayVoteTwice || isAheadOfVoters(own))) {
+            throw new IncompleteException(
+                    "it is not a voter, and its election state is unusable",
+                    IncompleteException.Kind.CONTROLLER_LOG_LOST);
+        }
+        repairPartitions(ReplicaFiles.partitions(metadata.image(), own.id()));
+        // The evidence of a loss is replaced last, so that another attempt finds it too.
+        if (mayVoteTwice) {
             int highest =
                     Stream.concat(Stream.of(own), peers.stream().map(Peer::summary))
                             .mapToInt(one -> Math.max(one.epoch(), one.log().lastEpoch()))
@@ -120,7 +142,8 @@ public final class ReplicaRecovery {
                             .orElseThrow();
             files.controller().enterEpoch(highest + 1);
         }
-        repairPartitions(ReplicaFiles.partitions(metadata.image(), own.id()));
+
+        repairMarks();
         repairCheckpoints();
         return List.copyOf(damage);
     }
@@ -143,6 +166,16 @@ public final class ReplicaRecovery {
         for (Path snapshot : files.controller().damagedSnapshots()) {
             Files.delete(snapshot);
         }
+    }
+
+    private boolean isAheadOfVoters(Summary own) {
+        return own.epoch()
+                > peers.stream()
+                        .map(Peer::summary)
+                        .filter(peer -> voters.contains(peer.id()))
+                        .mapToInt(Summary::epoch)
+                        .max()
+                        .orElse(own.epoch());
     }
 
     private static boolean hasLostVote(Summary own, List<Peer> controllers) {
@@ -192,7 +225,7 @@ public final class ReplicaRecovery {
     private void clearUnused(List<Path> used) throws IOException {
         for (String name : PartitionScan.names(files.root())) {
             Path directory = files.root().resolve(name);
-            if (name.endsWith("-delete")) {
+            if (name.endsWith("-delete") || name.endsWith("-stray")) {
                 DirectoryTree.delete(directory);
             } else if (!used.contains(directory)
                     && !name.equals(LogPartition.CONTROLLER.toString())) {
@@ -223,7 +256,7 @@ public final class ReplicaRecovery {
             } catch (IOException e) { // one failing disk must not keep the others from starting
                 LOG.warn("cannot compare {} with another replica: {}", files.root(), e.toString());
                 peers.remove(peer);
-                require(false, "");
+                requireQuorum();
                 continue;
             }
             for (int i = 0; i < suffixes.size(); i++) {
@@ -248,12 +281,13 @@ public final class ReplicaRecovery {
                                         .reversed())
                         .toList();
         LogPartition partition = scan.partition();
+        requireCommitsKept(scan, sources);
         RepairPlan plan = plan(scan, sources);
         long neededStart =
                 Math.max(wantedStart(scan, sources), starts(scan, sources).max().orElse(0));
         boolean isIncomplete = plan.hasLostTail() || plan.start() > neededStart;
         if (isIncomplete || scan.copy().hasLostTail()) {
-            require(true, partition + " has lost records, and ");
+            requireAll(partition + " has lost records");
         }
         if (isIncomplete && scan.contradictsEpochs()) { // no peer confirms the file of epochs
             PartitionScan trusting = files.scanner().open(partition).ignoringEpochs().readFrom(0);
@@ -288,9 +322,20 @@ public final class ReplicaRecovery {
             writeTopicId(partition);
             PartitionRepair.rebuildDerivedFiles(result);
         }
-        repaired.put(
-                ReplicaFiles.row(partition),
-                new PartitionCopy(plan.start(), plan.end(), 0, List.of()));
+        repaired.put(partition, plan);
+    }
+
+    /** Kafka would truncate this replica to match the others. One peer alone may just be stale. */
+    private void requireCommitsKept(PartitionScan scan, List<Source> sources)
+            throws IncompleteException {
+        long last = marks.offsets().getOrDefault(scan.partition().markKey(), 0L) - 1;
+        if (sources.stream().filter(one -> scan.copy().isOverwrittenAt(last, one.copy())).count()
+                >= 2) {
+            throw new IncompleteException(
+                    "the other replicas have continued without offset %d of %s, which was committed"
+                            .formatted(last, scan.partition()),
+                    IncompleteException.Kind.DIVERGED);
+        }
     }
 
     private static RepairPlan plan(PartitionScan scan, List<Source> sources) {
@@ -344,14 +389,28 @@ public final class ReplicaRecovery {
         }
     }
 
+    private void repairMarks() throws IOException {
+        Map<String, Long> kept = new HashMap<>();
+        repaired.forEach((partition, log) -> {
+            Long mark = marks.offsets().get(partition.markKey());
+            if (mark != null) {
+                kept.put(partition.markKey(), Math.min(mark, log.end()));
+            }
+        });
+        if (!marks.equals(new CommitMarks(kept, true))) {
+            CommitMarks.replace(files.root(), kept);
+        }
+    }
+
     private void repairCheckpoints() throws IOException {
-        repaired.remove(ReplicaFiles.row(LogPartition.CONTROLLER));
+        repaired.remove(LogPartition.CONTROLLER);
         for (String name :
                 List.of(ReplicaFiles.STARTS, ReplicaFiles.SYNCED, ReplicaFiles.COMMITTED)) {
             Path file = files.root().resolve(name);
             Map<String, Long> rows = new LinkedHashMap<>(CheckpointTable.read(file));
-            rows.keySet().retainAll(repaired.keySet());
-            repaired.forEach((row, log) -> {
+            rows.keySet().retainAll(repaired.keySet().stream().map(ReplicaFiles::row).toList());
+            repaired.forEach((partition, log) -> {
+                String row = ReplicaFiles.row(partition);
                 if (name.equals(ReplicaFiles.STARTS)) {
                     rows.compute(row, (_, _) -> log.start() > 0 ? log.start() : null);
                 } else if (rows.getOrDefault(row, 0L) > log.end()) {
@@ -364,11 +423,16 @@ public final class ReplicaRecovery {
         Files.deleteIfExists(files.root().resolve("cleaner-offset-checkpoint"));
     }
 
-    private void require(boolean needsAll, String context) throws IncompleteException {
-        Optional<String> missing = quorum.missing(voters, peers, needsAll);
+    private void requireAll(String reason) throws IncompleteException {
+        doubt = reason + ", and ";
+        requireQuorum();
+    }
+
+    private void requireQuorum() throws IncompleteException {
+        Optional<String> missing = quorum.missing(voters, peers, !doubt.isEmpty());
         if (missing.isPresent()) {
             throw new IncompleteException(
-                    context + missing.get(), IncompleteException.Kind.PEER_MISSING);
+                    doubt + missing.get(), IncompleteException.Kind.PEER_MISSING);
         }
     }
 }

@@ -100,7 +100,11 @@ public record Roster(UUID cluster, CurrentLog log, List<MachineEntry> machines) 
                                                 && one.startsWith(disk.path() + " "))
                                 .findFirst();
                 if (problem.isPresent() || disk.state() == DiskState.FAILED) {
-                    faults.add(prefix + problem.orElse(disk.path() + " is out of service"));
+                    faults.add(
+                            prefix
+                                    + problem.orElse(
+                                            "%s is out of service. If it is lost, mount an empty disk there, or run 'cyxcloud machine remove --lost %s'"
+                                                    .formatted(disk.path(), machine.nameOf(disk))));
                 }
             }
         }

@@ -153,6 +153,10 @@ final class Bay {
         return roundsUntilRetry > 0;
     }
 
+    boolean isProbing() {
+        return probe != null;
+    }
+
     WritePace pace() {
         return pace;
     }

@@ -133,7 +133,14 @@ final class DiskMonitor {
                         || anyPace(WritePace::isInDoubt);
         round++;
         for (Bay bay : filled()) {
-            bay.probe(patience, syncs).ifPresent(reason -> remove(bay, reason));
+            boolean wasProbing = bay.isProbing();
+            Optional<String> failure = bay.probe(patience, syncs);
+            if (failure.isEmpty()
+                    && wasProbing
+                    && !bay.isProbing()) { // that was an earlier round's probe
+                failure = bay.probe(patience, syncs);
+            }
+            failure.ifPresent(reason -> remove(bay, reason));
         }
         filled().forEach(this::judgePace);
         applyReports();
@@ -185,10 +192,15 @@ final class DiskMonitor {
         boolean isDispensable =
                 (machines.size() == 1 ? all.size() : machines.size()) >= REDUNDANT_COUNT
                         && all.stream().allMatch(disk -> disk.state().isWorking());
+        boolean hasLog =
+                bay.disk()
+                        .flatMap(disk -> entry(disk.label()))
+                        .filter(disk -> disk.logSlot() != DiskEntry.NO_LOG_SLOT)
+                        .isPresent();
         if (bay.pace().hangs(others, isSole ? SOLE_DISK_ROUNDS : HOST_STALL_ROUNDS)) {
             bay.stall();
             remove(bay, "it does not respond");
-        } else if (isDispensable && bay.pace().isSlow(others)) {
+        } else if (isDispensable && bay.pace().isSlow(others, hasLog)) {
             bay.stall();
             remove(bay, "its writes are far slower than those of the other disks");
             bay.backOff();
@@ -315,15 +327,15 @@ final class DiskMonitor {
         if (missing.isPresent()) {
             return Optional.of("is not used, because %s is not mounted".formatted(missing.get()));
         }
-        // Several empty disks are more likely to be wrongly mounted than new.
+        // Several empty disks are more likely to be wrongly mounted than new. At other paths, they
+        // would widen the erasure code beyond the disks that work.
         List<DiskEntry> absent =
                 roster.self().memberDisks().stream().filter(old -> find(old).isEmpty()).toList();
-        if (absent.size() > 1
-                && absent.stream().anyMatch(old -> old.path().equals(bay.path().toString()))) {
+        if (absent.size() > 1) {
             return Optional.of(
                     ("is empty, but is not used, because several disks are missing: %s. Bring them"
-                                    + " back, or run 'cyxcloud machine remove --lost' for those"
-                                    + " that are gone for good")
+                                    + " back, or declare them lost: with 'cyxcloud machine remove --lost' if the"
+                                    + " server is ready, and otherwise with the option --resume that it prints")
                             .formatted(absent.stream().map(roster.self()::nameOf).toList()));
         }
         var _ = bay.prepare(blank);

@@ -78,11 +78,6 @@ sealed interface Inspection {
 
     private static Inspection unlabelled(Path directory, List<String> entries, Mount mount)
             throws IOException {
-        if (entries.contains("dev.yaml")) {
-            return new Foreign(
-                    "belongs to 'cyxcloud dev'. Run 'cyxcloud dev --data' on it, or use an empty"
-                            + " directory");
-        }
         boolean hasRemnants = false;
         for (String entry : entries) {
             if (ROLE_ENTRIES.contains(entry) && isOfRoles(directory.resolve(entry))) {

@@ -14,6 +14,8 @@ import java.util.List;
  * @param localAddress the IP address at which this machine reaches the server
  * @param endpoint the S3 endpoint's URL
  * @param console the console's URL for other machines
+ * @param database the JDBC URL of its projection, or empty
+ * @param topicPrefix its {@code kafka.topicPrefix}
  * @param directories the absolute paths of its disks
  */
 public record ServerInfo(
@@ -23,6 +25,8 @@ public record ServerInfo(
         String localAddress,
         String endpoint,
         String console,
+        String database,
+        String topicPrefix,
         List<String> directories) {
     /** Start times derive from the boot time, which moves when the clock is adjusted. */
     private static final long START_TOLERANCE_MS = 60_000;
@@ -37,6 +41,8 @@ public record ServerInfo(
             String localAddress,
             String endpoint,
             String console,
+            String database,
+            String topicPrefix,
             List<String> directories) {
         ProcessHandle self = ProcessHandle.current();
         return new ServerInfo(
@@ -46,6 +52,8 @@ public record ServerInfo(
                 localAddress,
                 endpoint,
                 console,
+                database,
+                topicPrefix,
                 directories);
     }
 
@@ -69,6 +77,8 @@ public record ServerInfo(
                 fields.required("localAddress").asText(),
                 fields.required("endpoint").asText(),
                 fields.path("console").asText(),
+                fields.path("database").asText(),
+                fields.path("topicPrefix").asText(),
                 directories);
     }
 

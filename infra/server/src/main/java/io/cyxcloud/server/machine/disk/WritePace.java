@@ -1,6 +1,10 @@
 package io.cyxcloud.server.machine.disk;
 
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 
 /**
  * Judges a disk by the time that its probes take, compared with the machine's other file systems
@@ -14,16 +18,27 @@ final class WritePace {
     /** A busy disk has slow writes too, but not only those. */
     static final int SLOW_SYNCS = 5;
 
+    /** Two or more syncs suffice if they take this long, or a slower disk would be found later. */
+    private static final long SLOW_TOTAL_MS = 3_500;
+
     /** After this many quick syncs in a row, a disk is evidence that the host works. */
     static final int QUICK_SYNCS = 3;
 
     static final long SLOW_MS = 500;
+
+    /**
+     * A write waits for dozens of syncs on every log replica, so their disks have a lower limit.
+     */
+    static final long SLOW_FOR_LOG_MS = 100;
+
     private static final int SLOW_FACTOR = 50;
 
     private int waitedRounds;
-    private int slowSyncs;
+
     private int quickSyncs;
-    private long syncMs;
+
+    /** The times of the last syncs, newest first. */
+    private final Deque<Long> syncsMs = new ArrayDeque<>(Collections.nCopies(SLOW_SYNCS, 0L));
 
     /** Records a round in which the probe did not return. */
     void onWaiting() {
@@ -35,15 +50,15 @@ final class WritePace {
     void onWritten(boolean isSynced, long elapsedMs) {
         waitedRounds = 0;
         if (isSynced) {
-            syncMs = elapsedMs;
-            slowSyncs = elapsedMs >= SLOW_MS ? slowSyncs + 1 : 0;
+            syncsMs.removeLast();
+            syncsMs.addFirst(elapsedMs);
             quickSyncs = elapsedMs >= SLOW_MS ? 0 : Math.min(QUICK_SYNCS, quickSyncs + 1);
         }
     }
 
     /** Returns whether the disk needs watching, for which all disks sync in every round. */
     boolean isInDoubt() {
-        return waitedRounds > 0 || slowSyncs > 0;
+        return waitedRounds > 0 || syncsMs.getFirst() >= SLOW_FOR_LOG_MS;
     }
 
     /** Returns whether a write has waited for more than a round. */
@@ -61,11 +76,25 @@ final class WritePace {
     }
 
     /** Returns whether writes are persistently far slower than on every other disk. */
-    boolean isSlow(List<WritePace> others) {
-        return slowSyncs >= SLOW_SYNCS
-                && !others.isEmpty()
-                && others.stream()
-                        .allMatch(other -> other.isQuick() && syncMs >= SLOW_FACTOR * other.syncMs);
+    boolean isSlow(List<WritePace> others, boolean hasLog) {
+        if (others.isEmpty() || !others.stream().allMatch(WritePace::isQuick)) {
+            return false;
+        }
+        long limitMs =
+                others.stream()
+                        .mapToLong(other -> SLOW_FACTOR * other.fastestMs())
+                        .reduce(hasLog ? SLOW_FOR_LOG_MS : SLOW_MS, Math::max);
+        LongSummaryStatistics slow =
+                syncsMs.stream()
+                        .mapToLong(ms -> ms)
+                        .takeWhile(ms -> ms >= limitMs)
+                        .summaryStatistics();
+        return slow.getCount() == SLOW_SYNCS
+                || (slow.getCount() > 1 && slow.getSum() >= SLOW_TOTAL_MS);
+    }
+
+    private long fastestMs() {
+        return Collections.min(syncsMs.stream().limit(QUICK_SYNCS).toList());
     }
 
     boolean isQuick() {

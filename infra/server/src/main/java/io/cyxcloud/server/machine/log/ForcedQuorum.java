@@ -3,6 +3,8 @@ package io.cyxcloud.server.machine.log;
 import io.cyxcloud.server.broker.BrokerDirectory;
 import io.cyxcloud.server.broker.MetadataLog;
 import io.cyxcloud.server.broker.recovery.ReplicaFiles;
+import io.cyxcloud.server.broker.recovery.ReplicaSource;
+import io.cyxcloud.server.broker.recovery.core.PartitionCopy;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.core.DiskName;
 import io.cyxcloud.server.machine.core.DiskState;
@@ -132,15 +134,19 @@ public final class ForcedQuorum {
                     && ForeignReplicas.hasCurrent(disk, roster)
                     && LogLayout.state(roster, id) != DiskState.RETIRED
                     && LogStamps.read(disk) >= LogStamps.recorded(roster, disk)) {
-                try (MetadataLog log = new MetadataLog(directory)) {
+                // Not through Kafka, which would cut a damaged log before others can use it.
+                ReplicaFiles files = new ReplicaFiles(disk.log());
+                ReplicaSource.Summary summary = files.summary();
+                PartitionCopy log = summary.log();
+                if (!log.hasLostTail() && log.covers(log.start(), log.end())) {
                     survivors.add(
                             new Survivor(
                                     disk,
                                     id,
                                     log.lastEpoch(),
-                                    log.endOffset(),
-                                    log.highestEpoch(),
-                                    log.voters()));
+                                    log.end(),
+                                    Math.max(summary.epoch(), log.lastEpoch()),
+                                    files.metadata().voters()));
                 }
             }
         }
@@ -154,7 +160,7 @@ public final class ForcedQuorum {
     private static OperatorException refuse(String reason) {
         return new OperatorException(
                 ("cannot resume: %s. Nothing was changed. Bring back a missing disk or machine, or"
-                                + " restore the log from its backup with 'cyxcloud log recover'")
+                                + " run 'cyxcloud log recover --damaged' with all disks")
                         .formatted(reason));
     }
 }

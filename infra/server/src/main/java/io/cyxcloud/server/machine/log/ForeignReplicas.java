@@ -7,6 +7,7 @@ import io.cyxcloud.server.machine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -36,11 +37,29 @@ public final class ForeignReplicas {
 
     /** Describes the replicas that were set aside on a disk, one per line. */
     public static List<String> warnings(Disk disk) {
+        return kept(disk).stream().map(ForeignReplicas::describe).toList();
+    }
+
+    /**
+     * Returns the disks' replicas of all logs but the current one, whether or not they are renamed.
+     */
+    public static List<Path> directories(List<Disk> disks, Roster roster) throws IOException {
+        List<Path> directories = new ArrayList<>();
+        for (Disk disk : disks) {
+            directories.addAll(kept(disk));
+            if (isForeign(disk, roster)) {
+                directories.add(disk.log());
+            }
+        }
+        return directories;
+    }
+
+    private static List<Path> kept(Disk disk) {
         return Stream.ofNullable(disk.log().resolveSibling(".").toFile().list())
                 .flatMap(Arrays::stream)
                 .filter(name -> name.contains(SUFFIX))
                 .sorted()
-                .map(name -> describe(disk.log().resolveSibling(name)))
+                .map(disk.log()::resolveSibling)
                 .toList();
     }
 
@@ -48,6 +67,7 @@ public final class ForeignReplicas {
     static void setAside(Disk disk, Roster roster) throws IOException {
         if (isForeign(disk, roster)) {
             keep(disk);
+            warnings(disk).forEach(LOG::warn);
         }
     }
 
@@ -59,7 +79,7 @@ public final class ForeignReplicas {
                 number++;
             }
             DurableFiles.move(disk.log(), aside(disk, number));
-            LOG.error("{}", describe(aside(disk, number)));
+            LOG.info("set aside the log replica on {} as {}", disk.name(), aside(disk, number));
         }
     }
 
@@ -86,7 +106,7 @@ public final class ForeignReplicas {
 
     private static String describe(Path directory) {
         return directory
-                + " is a replica of the log from before 'log recover', and is not used. If writes after"
+                + " is a replica of an earlier history of the log, and is not used. If writes after"
                 + " the recovery point are missing, run 'cyxcloud salvage' within"
                 + " placement.unplacedRetention. Erasures do not reach it: delete it when you no"
                 + " longer need it";

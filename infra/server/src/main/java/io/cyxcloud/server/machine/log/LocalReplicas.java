@@ -8,6 +8,7 @@ import io.cyxcloud.server.machine.disk.DiskSet;
 import io.cyxcloud.server.machine.log.core.SlotPlanner;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a replica running on each working disk that has a log slot, and restarts failed ones with
  * exponential backoff. At most one replica or deletion uses a disk's directory. It does no I/O
- * itself. One thread owns it, but any may call {@link #all}.
+ * itself. One thread owns it, but any may call {@link #all} and {@link #problems}.
  */
 final class LocalReplicas {
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplicas.class);
@@ -37,7 +38,7 @@ final class LocalReplicas {
 
     private static final Duration STOP_MAX = Duration.ofSeconds(15);
 
-    private record Failures(int count, long lastMs) {
+    private record Failures(int count, long lastMs, String description) {
         long retryMs() {
             long backoffMs = BACKOFF_MS_MIN << Math.min(count - 1, DOUBLINGS_MAX);
             return lastMs + Math.min(backoffMs, BACKOFF_MS_MAX);
@@ -46,7 +47,7 @@ final class LocalReplicas {
 
     private final BiFunction<Disk, Integer, Replica> factory;
     private final Map<Integer, Replica> replicas = new ConcurrentHashMap<>();
-    private final Map<Integer, Failures> failures = new HashMap<>();
+    private final Map<Integer, Failures> failures = new ConcurrentHashMap<>();
     private final Map<Integer, Thread> deletions = new HashMap<>();
 
     /** Takes a factory of unstarted replicas, given a disk and a slot. */
@@ -57,6 +58,25 @@ final class LocalReplicas {
     /** Returns the replicas, including those that are starting or stopping. */
     List<Replica> all() {
         return List.copyOf(replicas.values());
+    }
+
+    /** Describes the replicas that are damaged, wait for others, or are down after a failure. */
+    List<String> problems(MachineEntry machine) {
+        List<String> problems = new ArrayList<>();
+        for (DiskEntry disk : machine.disks()) {
+            Optional<Replica> replica = Optional.ofNullable(replicas.get(disk.number()));
+            boolean isDown =
+                    disk.state().isWorking()
+                            && disk.logSlot() != DiskEntry.NO_LOG_SLOT
+                            && replica.filter(Replica::isServing).isEmpty();
+            replica.flatMap(Replica::problem)
+                    .or(() ->
+                            Optional.ofNullable(failures.get(disk.number()))
+                                    .filter(_ -> isDown)
+                                    .map(Failures::description))
+                    .ifPresent(problems::add);
+        }
+        return problems;
     }
 
     SlotPlanner.Local describe(List<Disk> working, long nowMs) {
@@ -89,7 +109,7 @@ final class LocalReplicas {
             int number = replica.disk().number();
             if (replica.isStopped()) {
                 replicas.remove(number);
-                replica.failure().ifPresent(_ -> countFailure(number, nowMs));
+                replica.failure().ifPresent(reason -> countFailure(replica.disk(), reason, nowMs));
             } else if (!working.contains(replica.disk())
                     || slot(machine, number) != replica.slot()) {
                 replica.stop();
@@ -172,11 +192,16 @@ final class LocalReplicas {
         }
     }
 
-    private void countFailure(int disk, long nowMs) {
-        Failures earlier = failures.get(disk);
+    private void countFailure(Disk disk, String reason, long nowMs) {
+        Failures earlier = failures.get(disk.number());
         boolean repeated = earlier != null && nowMs - earlier.lastMs() < FAILURE_MEMORY_MS;
         failures.put(
-                disk, new Failures(earlier != null && repeated ? earlier.count() + 1 : 1, nowMs));
+                disk.number(),
+                new Failures(
+                        earlier != null && repeated ? earlier.count() + 1 : 1,
+                        nowMs,
+                        "the log replica on %s is down; its last failure: %s"
+                                .formatted(disk.name(), reason)));
     }
 
     private static int slot(MachineEntry machine, int disk) {

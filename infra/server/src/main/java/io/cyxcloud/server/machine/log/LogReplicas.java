@@ -227,9 +227,11 @@ public final class LogReplicas implements AutoCloseable {
         deleteDirectory(disk);
     }
 
-    /** Describes the local replicas that are damaged, or wait for others. Does not block. */
+    /**
+     * Describes the local replicas that are damaged, down or waiting for others. Does not block.
+     */
     public List<String> problems() {
-        return replicas.all().stream().flatMap(one -> one.problem().stream()).toList();
+        return replicas.problems(roster.self());
     }
 
     /** Stops the replicas cleanly. It waits about 30 s at most for a disk that hangs. */

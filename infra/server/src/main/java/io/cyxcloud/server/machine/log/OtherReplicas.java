@@ -10,6 +10,7 @@ import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.log.core.BrokerIds;
 import io.cyxcloud.server.machine.log.core.LogLayout;
+import io.cyxcloud.server.process.Parallel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -53,15 +53,12 @@ final class OtherReplicas implements ReplicaRecovery.Quorum {
                     .forEach(disk -> expected.put(machine.nameOf(disk), disk));
         }
         expected.remove(self);
-        Map<DiskName, CompletableFuture<Optional<Peer>>> calls = new LinkedHashMap<>();
-        expected.keySet()
-                .forEach(disk ->
-                        calls.put(
-                                disk,
-                                CompletableFuture.supplyAsync(
-                                        () -> ask(disk, sources.apply(disk)),
-                                        Thread::startVirtualThread)));
-        calls.forEach((disk, call) -> call.join().ifPresent(peer -> responded.put(disk, peer)));
+        Parallel.map(
+                        List.copyOf(expected.keySet()),
+                        disk -> ask(disk, sources.apply(disk)).map(peer -> Map.entry(disk, peer)))
+                .stream()
+                .flatMap(Optional::stream)
+                .forEach(reply -> responded.put(reply.getKey(), reply.getValue()));
     }
 
     private static Optional<Peer> ask(DiskName disk, ReplicaSource source) {
@@ -100,7 +97,20 @@ final class OtherReplicas implements ReplicaRecovery.Quorum {
         if (needsAll) {
             return absent.isEmpty()
                     ? Optional.empty()
-                    : Optional.of("it needs the replicas on " + absent);
+                    : Optional.of(
+                            "it needs the replicas on %s. If they are lost for good, stop all servers, and run 'cyxcloud log recover --damaged --lost %s' with all other disks"
+                                    .formatted(absent, names(absent)));
+        }
+        List<DiskName> emptied =
+                responded.keySet().stream()
+                        .filter(disks::contains)
+                        .filter(disk ->
+                                find(disk, peers).filter(peer -> !hasReplica(peer)).isPresent())
+                        .toList();
+        if (!isNew && 2 * emptied.size() >= disks.size() && voters.size() > 1) {
+            return Optional.of(
+                    "the log has no majority, because the replicas on %s are gone. %s"
+                            .formatted(emptied, ReplicaCheck.RECOVERY_ADVICE));
         }
         // These have nothing to compare, but Kafka's quorum cannot form without them either.
         voters.stream()
@@ -110,21 +120,23 @@ final class OtherReplicas implements ReplicaRecovery.Quorum {
         if (absent.isEmpty() || presentCount > absent.size()) {
             return Optional.empty();
         }
-        String lost =
-                absent.stream()
-                        .map(disk ->
-                                disk.machine() == self.machine()
-                                        ? disk.toString()
-                                        : "m" + disk.machine())
-                        .distinct()
-                        .collect(Collectors.joining(","));
+
         return Optional.of(
                 "the log has no majority without %s. If they are lost for good, restart with '--resume %s"
-                                .formatted(absent, lost)
-                        + (absent.size() < LogLayout.minInSync(voters)
+                                .formatted(absent, names(absent))
+                        + (absent.size() + emptied.size() < LogLayout.minInSync(voters)
                                 ? "', which loses nothing"
                                 : " --accept-loss', which loses any writes that they acknowledged while %s was down or behind"
                                         .formatted(self)));
+    }
+
+    /** Names this machine's disks, and the machines of the others. */
+    private String names(List<DiskName> disks) {
+        return disks.stream()
+                .map(disk ->
+                        disk.machine() == self.machine() ? disk.toString() : "m" + disk.machine())
+                .distinct()
+                .collect(Collectors.joining(","));
     }
 
     private Optional<Peer> find(DiskName disk, List<Peer> peers) {

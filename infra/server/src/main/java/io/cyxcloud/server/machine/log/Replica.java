@@ -206,6 +206,7 @@ final class Replica implements ReplicaServer.Owner {
                 LOG.info("the log replica on {} is running as broker {}", disk, opened.id());
                 onChange.run();
                 var _ = thread("scrub").start(() -> check.scrub(opened).ifPresent(this::failed));
+                var _ = thread("watch").start(() -> check.watch(opened).ifPresent(this::failed));
             }
         } catch (Exception | Error e) { // Kafka's Scala code also throws checked exceptions
             LOG.debug("the log replica on {} did not start", disk, e);

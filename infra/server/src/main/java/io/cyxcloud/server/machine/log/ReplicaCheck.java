@@ -21,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.slf4j.Logger;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one replica's files intact: repairs them before its broker starts, and scrubs them while it
- * runs (D420, D421). One thread at a time does that, and any may read {@link #problem}.
+ * runs (D420, D421). Thread-safe, but {@link #repair} must end before the others begin.
  */
 final class ReplicaCheck {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaCheck.class);
@@ -39,15 +40,20 @@ final class ReplicaCheck {
 
     private static final long SCRUB_PAUSE_MS = 30_000;
 
+    private static final long WATCH_PAUSE_MS = 1_000;
+
+    /** A search that finds nothing takes at most a tenth of the disk's time. */
+    private static final int WATCH_REST_FACTOR = 9;
+
     /** A log of the default maximum size, 4 GiB, takes 18 minutes. */
     private static final long SCRUB_BYTES_PER_MS = 4_000;
 
     /** A write, a truncation or a deletion that looked like damage has finished after this time. */
     private static final long CONFIRM_PAUSE_MS = 3_000;
 
-    private static final String RECOVERY_ADVICE =
-            "Stop all servers, and run 'cyxcloud log recover --damaged' with all disks. That loses"
-                    + " the writes after the last backup, about 30 seconds";
+    static final String RECOVERY_ADVICE =
+            "Stop all servers, and run 'cyxcloud log recover --damaged' with all disks. It combines"
+                    + " the backup with the intact records, and lists any that are lost";
 
     private final Disk disk;
     private final ReplicaFiles files;
@@ -89,6 +95,7 @@ final class ReplicaCheck {
             long recorded = LogStamps.recorded(roster.get(), disk);
             boolean isRolledBack = LogStamps.read(disk) < recorded;
             var others = new OtherReplicas(disk.name(), files.isUnused(), roster.get(), sources);
+            long startNs = System.nanoTime();
             try {
                 List<String> damage =
                         new ReplicaRecovery(files, others.peers(), others).run(isRolledBack);
@@ -101,12 +108,18 @@ final class ReplicaCheck {
                 problem = Optional.empty();
                 return true;
             } catch (IncompleteException e) {
+                if (e.kind() == IncompleteException.Kind.DIVERGED) {
+                    ForeignReplicas.keep(disk);
+                    return mustRejoin(String.valueOf(e.getMessage()));
+                }
                 if (e.kind() == IncompleteException.Kind.CONTROLLER_LOG_LOST) {
                     return mustRejoin(String.valueOf(e.getMessage()));
                 }
                 boolean isLost = e.kind() == IncompleteException.Kind.RECORDS_LOST;
                 report("cannot start: " + e.getMessage() + (isLost ? ". " + RECOVERY_ADVICE : ""));
-                if (!pause(isLost ? RETRY_AFTER_LOSS_MS : RETRY_MS)) {
+                // An attempt may read the whole log, which must not keep the disk busy.
+                long attemptMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+                if (!pause(Math.max(attemptMs, isLost ? RETRY_AFTER_LOSS_MS : RETRY_MS))) {
                     return true;
                 }
             }
@@ -121,39 +134,84 @@ final class ReplicaCheck {
     Optional<String> scrub(ReplicaServer server) {
         problem = Optional.empty();
         while (pause(SCRUB_PAUSE_MS)) {
-            Set<String> damage = findDamage(server, bytes -> pause(bytes / SCRUB_BYTES_PER_MS));
-            if (!damage.isEmpty() && pause(CONFIRM_PAUSE_MS)) {
-                damage.retainAll(findDamage(server, _ -> pause(0)));
-            }
-            if (damage.isEmpty() || !pause(0)) {
+            Set<String> damage =
+                    findLastingDamage(
+                            server, _ -> true, bytes -> pause(bytes / SCRUB_BYTES_PER_MS));
+            if (damage.isEmpty()) {
                 problem = Optional.empty();
                 continue;
             }
-            List<BrokerRegistration> others =
-                    server.metadata().cluster().brokers().values().stream()
-                            .filter(broker ->
-                                    broker.id() != server.id() && server.isVoter(broker.id()))
-                            .toList();
+
             report(
                     "is damaged: "
                             + summarize(damage)
-                            + (others.isEmpty()
+                            + (otherVoters(server).isEmpty()
                                     ? ". It is the only replica: run 'cyxcloud log checkpoint', and restart the server"
                                     : ""));
-            // Without all the others, a restart would stop the service and might repair nothing.
-            if (!others.isEmpty() && others.stream().noneMatch(BrokerRegistration::fenced)) {
+            if (mayRestart(server)) {
                 return Optional.of(summarize(damage));
             }
         }
         return Optional.empty();
     }
 
-    private Set<String> findDamage(ReplicaServer server, LongPredicate onRead) {
+    /**
+     * Like {@link #scrub}, but reads only the topics that are in trouble, and at once. A damaged
+     * leader would otherwise stall its partitions until the scrub reaches them.
+     */
+    Optional<String> watch(ReplicaServer server) {
+        long pauseMs = WATCH_PAUSE_MS;
+        while (pause(pauseMs)) {
+            long startNs = System.nanoTime();
+            Set<String> topics = mayRestart(server) ? server.troubledTopics() : Set.of();
+            Set<String> damage =
+                    topics.isEmpty()
+                            ? Set.of()
+                            : findLastingDamage(server, topics::contains, _ -> pause(0));
+            if (!damage.isEmpty() && mayRestart(server)) {
+                report("is damaged: " + summarize(damage));
+                return Optional.of(summarize(damage));
+            }
+            long searchMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+            pauseMs = Math.max(WATCH_PAUSE_MS, WATCH_REST_FACTOR * searchMs);
+        }
+        return Optional.empty();
+    }
+
+    /** Without all the others, a restart would stop the service and might repair nothing. */
+    private static boolean mayRestart(ReplicaServer server) {
+        List<BrokerRegistration> others = otherVoters(server);
+        return !others.isEmpty() && others.stream().noneMatch(BrokerRegistration::fenced);
+    }
+
+    private static List<BrokerRegistration> otherVoters(ReplicaServer server) {
+        return server.metadata().cluster().brokers().values().stream()
+                .filter(broker -> broker.id() != server.id() && server.isVoter(broker.id()))
+                .toList();
+    }
+
+    /** Returns the damage that two searches find; none if the replica is stopping. */
+    private Set<String> findLastingDamage(
+            ReplicaServer server, Predicate<String> topics, LongPredicate onRead) {
+        Set<String> damage = findDamage(server, topics, onRead);
+        if (!damage.isEmpty() && pause(CONFIRM_PAUSE_MS)) {
+            damage.retainAll(findDamage(server, topics, _ -> pause(0)));
+        }
+        return pause(0) ? damage : Set.of();
+    }
+
+    private Set<String> findDamage(
+            ReplicaServer server, Predicate<String> topics, LongPredicate onRead) {
         Set<String> damage = new TreeSet<>();
+        server.abandonedPartitions().forEach(one -> damage.add(one + " is no longer copied"));
         try {
             damage.addAll(
                     files.findDamage(
-                            ReplicaFiles.partitions(server.metadata(), server.id()).keySet(),
+                            ReplicaFiles.partitions(server.metadata(), server.id())
+                                    .keySet()
+                                    .stream()
+                                    .filter(one -> topics.test(one.topic()))
+                                    .toList(),
                             onRead));
             if (LogStamps.recorded(roster.get(), disk) > LogStamps.read(disk)) {
                 damage.add("its stamp is damaged");

@@ -103,9 +103,10 @@ final class LocalPeer {
         host.updateRoster(roster -> roster.withMachine(number, change));
     }
 
-    synchronized void restoreRunDirectory(SharedFiles files) throws IOException {
+    synchronized void restoreCopies(SharedFiles files) throws IOException {
         requireOpen();
         files.restoreRunDirectory();
+        files.refreshDisks();
     }
 
     /** Waits for a write in progress and rejects later ones, because the disks will be unlocked. */

@@ -1,6 +1,8 @@
 package io.cyxcloud.server.machine.peer;
 
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.MachineEntry;
+import io.cyxcloud.server.machine.disk.RosterStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -34,6 +36,23 @@ public final class OwnAddress {
         return configured.isEmpty()
                 ? towards(List.of()).orElse("127.0.0.1")
                 : parse(configured).getHostAddress();
+    }
+
+    /** Returns the configured address if it is not empty, and otherwise the one to announce. */
+    public static String choose(String configured, RosterStore roster) {
+        MachineEntry self = roster.self();
+        List<String> peers =
+                roster.current().members().stream()
+                        .filter(machine -> machine.number() != self.number())
+                        .map(MachineEntry::address)
+                        .toList();
+        return configured.isEmpty() ? follow(self.address(), peers) : detect(configured);
+    }
+
+    /** Returns whether this host has an IP address now. */
+    public static boolean isOwn(String address) {
+        InetAddress parsed = parse(address);
+        return parsed.isLoopbackAddress() || isAssigned(parsed);
     }
 
     /**

@@ -14,6 +14,7 @@ import io.cyxcloud.server.machine.peer.PeerCall.MachineChange;
 import io.cyxcloud.server.machine.peer.PeerClient.Target;
 import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.server.process.Parallel;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.file.Files;
@@ -75,7 +76,7 @@ public final class PeerAdmin {
 
     /** Returns the numbers of the members that respond now. */
     public Set<Integer> responding(Roster roster) {
-        return PeerClient.inParallel(roster.members(), this::ifResponding).stream()
+        return Parallel.map(roster.members(), this::ifResponding).stream()
                 .flatMap(Optional::stream)
                 .collect(Collectors.toUnmodifiableSet());
     }

@@ -36,8 +36,11 @@ record PeerCall<Q, R>(String name, Caller caller, Class<Q> request, Class<R> res
     /** The vote is in favor if {@code promised} is the request's ballot. */
     record Vote(Gossip gossip, Ballot promised, Revision accepted) {}
 
-    /** The token identifies the machine's datagrams. */
-    record Probe(int machine, long token, List<Connectivity.Relayed> reports) {}
+    /** The secret is for {@link ProbeDatagrams}. */
+    record Probe(int machine, String secret, List<Connectivity.Relayed> reports) {}
+
+    /** Asks whether a port is open. With {@code opens}, an excluded machine opens it briefly. */
+    record PortQuery(int port, boolean opens) {}
 
     record JoinRequest(String secret, Applicant applicant) {}
 
@@ -81,6 +84,9 @@ record PeerCall<Q, R>(String name, Caller caller, Class<Q> request, Class<R> res
 
     static final PeerCall<Probe, Probe> PROBE =
             new PeerCall<>("probe", Caller.MACHINE, Probe.class, Probe.class);
+    static final PeerCall<PortQuery, Boolean> LISTENS =
+            new PeerCall<>("listens", Caller.MACHINE, PortQuery.class, Boolean.class);
+
     static final PeerCall<VoteRequest, Vote> VOTE =
             new PeerCall<>("vote", Caller.MACHINE, VoteRequest.class, Vote.class);
 

@@ -8,9 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.IntPredicate;
 import javax.net.ssl.SSLSocket;
 
@@ -107,16 +105,5 @@ final class PeerClient {
             case PeerFrame.REMOVED -> throw new RemovedException(response.content(String.class));
             default -> throw new IOException(response.content(String.class));
         };
-    }
-
-    /** Runs a blocking action for each input in parallel, and returns the results in order. */
-    static <T, R> List<R> inParallel(List<T> inputs, Function<T, R> action) {
-        List<CompletableFuture<R>> results =
-                inputs.stream()
-                        .map(input ->
-                                CompletableFuture.supplyAsync(
-                                        () -> action.apply(input), Thread::startVirtualThread))
-                        .toList();
-        return results.stream().map(CompletableFuture::join).toList();
     }
 }

@@ -4,6 +4,7 @@ import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.disk.RosterStore;
 import io.cyxcloud.server.machine.peer.PeerClient.Target;
 import io.cyxcloud.server.machine.peer.core.Ledger;
+import io.cyxcloud.server.process.Parallel;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -60,7 +61,7 @@ interface PeerHost {
 
         @Override
         public <T, R> List<R> inParallel(List<T> inputs, Function<T, R> action) {
-            return PeerClient.inParallel(inputs, action);
+            return Parallel.map(inputs, action);
         }
 
         @Override

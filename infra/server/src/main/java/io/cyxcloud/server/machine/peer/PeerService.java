@@ -75,6 +75,7 @@ public final class PeerService implements AutoCloseable {
                 new ArrayList<>(new PeerRoutes(roster, local, agreement, clock).all(departures));
         routes.addAll(new PeerReplicas(local).routes());
         routes.add(new PeerServer.Route<>(PeerCall.PROBE, probes::respond));
+        routes.add(new PeerServer.Route<>(PeerCall.LISTENS, probes::listens));
         this.server =
                 new PeerServer(
                         listenAddress,
@@ -204,7 +205,7 @@ public final class PeerService implements AutoCloseable {
                 }
                 if (System.nanoTime() - renewalNs >= 0) {
                     renewalNs = System.nanoTime() + RENEWAL_PERIOD.toNanos();
-                    local.restoreRunDirectory(files);
+                    local.restoreCopies(files);
                 }
             } catch (InterruptedException e) {
                 return;
@@ -227,15 +228,7 @@ public final class PeerService implements AutoCloseable {
 
     private void announceAddress() throws IOException {
         MachineEntry self = roster.self();
-        List<String> peers =
-                roster.current().members().stream()
-                        .filter(machine -> machine.number() != self.number())
-                        .map(MachineEntry::address)
-                        .toList();
-        String address =
-                config.address().isEmpty()
-                        ? OwnAddress.follow(self.address(), peers)
-                        : OwnAddress.detect(config.address());
+        String address = OwnAddress.choose(config.address(), roster);
         files.certificates().setAddress(address);
         if (!address.equals(self.address())) {
             LOG.info("this machine's address has changed from {} to {}", self.address(), address);

@@ -205,7 +205,8 @@ public final class SharedFiles {
         }
     }
 
-    private synchronized void refreshDisks() {
+    /** Rewrites the copies on the disks that are stale or damaged. */
+    synchronized void refreshDisks() {
         Ledger current = ledger;
         try {
             disks.writeToAll(disk -> store(disk, current));

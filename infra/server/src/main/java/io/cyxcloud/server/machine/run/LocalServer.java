@@ -14,6 +14,7 @@ import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,10 @@ public record LocalServer(RunDirectory run, ServerInfo info) {
         return servers.stream().findFirst();
     }
 
-    /** Returns the running server that has a directory as a disk, even if that disk has failed. */
+    /**
+     * Returns the running server that has a directory as a disk, even if that disk has failed, or
+     * else the only one whose first disk is directly under it.
+     */
     public static Optional<LocalServer> ofDisk(Map<String, String> environment, Path directory) {
         String path = directory.toAbsolutePath().normalize().toString();
         List<LocalServer> servers = running(environment);
@@ -54,7 +58,24 @@ public record LocalServer(RunDirectory run, ServerInfo info) {
                 .filter(server ->
                         owner.map(server.info.machine().id()::equals)
                                 .orElseGet(() -> server.info.directories().contains(path)))
-                .findFirst();
+                .findFirst()
+                .or(() -> under(servers, directory));
+    }
+
+    private static Optional<LocalServer> under(List<LocalServer> servers, Path parent) {
+        List<LocalServer> found =
+                servers.stream().filter(server -> server.hasDiskUnder(parent)).toList();
+        return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
+    }
+
+    private boolean hasDiskUnder(Path parent) {
+        try {
+            return !info.directories().isEmpty()
+                    && Files.isSameFile(
+                            Path.of(info.directories().getFirst()).resolveSibling(""), parent);
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** Makes the cluster's host names resolvable, and sets the keys that the user has not set. */
@@ -71,7 +92,9 @@ public record LocalServer(RunDirectory run, ServerInfo info) {
                 CertificateAuthority.files(
                         run.pki(), new PeerIdentity(role, info.machine().name()));
         MachinePlan.connection(roster, run).forEach(loader::setIfAbsent);
-        loader.setIfAbsent("tls.certificate", certificate.certificate().toString())
+        loader.setIfAbsent("projection.jdbcUrl", info.database())
+                .setIfAbsent("kafka.topicPrefix", info.topicPrefix())
+                .setIfAbsent("tls.certificate", certificate.certificate().toString())
                 .setIfAbsent("tls.key", certificate.key().toString())
                 .setIfAbsent("tls.authority", certificate.authority().toString());
     }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
@@ -23,8 +24,10 @@ import io.cyxcloud.server.machine.disk.RunDirectory;
 import io.cyxcloud.server.machine.disk.ServerInfo;
 import io.cyxcloud.server.machine.log.ForeignReplicas;
 import io.cyxcloud.server.machine.log.LogReplicas;
+import io.cyxcloud.server.machine.peer.OwnAddress;
 import io.cyxcloud.server.machine.peer.PeerProbes;
 import io.cyxcloud.server.machine.peer.PeerService;
+import io.cyxcloud.server.metrics.ProcessMonitor;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.process.StartupWatch;
 import io.cyxcloud.server.roles.RoleKind;
@@ -54,6 +57,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Machine implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Machine.class);
+    private static final int METRICS_PORT = 9_600;
     private static final Duration CONSOLE_DELAY_MAX = Duration.ofSeconds(20);
 
     /** Rounds of about a second for which the machine waits for one of its disks to return. */
@@ -143,7 +147,7 @@ public final class Machine implements AutoCloseable {
                         options.settings(),
                         files.roster(),
                         files.run(),
-                        files.shared()::certificate,
+                        files.shared(),
                         host,
                         consolePort);
         this.startup = new StartupWatch(plan.waitMax(), report);
@@ -151,6 +155,7 @@ public final class Machine implements AutoCloseable {
 
     /** Starts everything, and returns once a PUT in the default storage class would succeed. */
     public void start() throws IOException, InterruptedException {
+        Recovery.requireFinished(files.disks().healthy());
         Preload.start();
         if (!options.resume().isEmpty()) {
             new Resume(options.resume()).apply(files, options.acceptsLoss(), report);
@@ -162,9 +167,10 @@ public final class Machine implements AutoCloseable {
         replicas.follow(probes);
         logReplicas = replicas;
         var _ = parts.<AutoCloseable>add(this::stopRoles);
-        LocalRoles process = logUsers.add(new LocalRoles("server", shared, startup, onFailure));
+        ProcessMonitor monitor =
+                logUsers.add(ProcessMonitor.serve(shared.metrics(), "server", METRICS_PORT));
         stopOnNewLog();
-        process.expect(List.of(RoleKind.GATEWAY.command()));
+        monitor.healthChecks().expect(RoleKind.GATEWAY.command());
         announce();
         files.disks().watch(this::onRound);
         startup.await(replicas::pending);
@@ -174,8 +180,10 @@ public final class Machine implements AutoCloseable {
         var _ = logUsers.add(SchemaSection.startPublishingToLog(shared.kafka()));
         // A drain can remove all brokers that the configuration lists now.
         Supplier<String> brokers = () -> LogReplicas.bootstrapServers(roster());
+        KafkaAccess kafka = new KafkaAccess(brokers, shared.kafka().properties(), null);
         ProcessContext connected =
-                process.context(new KafkaAccess(brokers, shared.kafka().properties(), null));
+                logUsers.add(
+                        ProcessContext.connect(shared, kafka, true, onFailure, monitor, startup));
         MachineRoles started =
                 logUsers.add(
                         new MachineRoles(
@@ -194,6 +202,8 @@ public final class Machine implements AutoCloseable {
         started.update();
         departure.attach(new Parts(started, replicas, connected));
         startup.await(() -> retireNodes(connected));
+        ClusterView cluster = connected.cluster();
+        probes.setWriteShare(() -> started.writeShare(cluster));
         started.awaitWritable(CONSOLE_DELAY_MAX);
         isStarted = true;
     }
@@ -208,6 +218,15 @@ public final class Machine implements AutoCloseable {
         return plan.shared();
     }
 
+    /**
+     * Returns the surviving disks if this start may give up acknowledged records, otherwise none.
+     */
+    public List<Disk> survivorsOfLoss() {
+        return options.acceptsLoss() && !new Resume(options.resume()).isDeclared(roster())
+                ? files.disks().healthy()
+                : List.of();
+    }
+
     /** Throws {@link OperatorException} unless the log may be replaced. Changes nothing. */
     public void checkRecovery(Recovery recovery) {
         var _ = recovery.declare(roster());
@@ -216,17 +235,23 @@ public final class Machine implements AutoCloseable {
 
     /**
      * Removes the lost disks, starts only an empty log, into which a backup can be restored, and
-     * deletes the state.
+     * deletes the state. No server starts on these disks until {@link #finishRecovery}.
      */
     public void startEmptyLog(Recovery recovery) throws IOException, InterruptedException {
         checkRecovery(recovery);
         var _ = files.roster().update(recovery::declare);
         PeerService peers = connectToPeers();
+        Recovery.begin(files.disks().healthy());
         LogReplicas.createEmpty(files.disks(), files.roster());
         for (Disk disk : files.disks().healthy()) {
             StateDisk.discard(disk);
         }
         startup.await(startLog(plan.shared().load(), peers)::pending);
+    }
+
+    /** Durably records that the log of {@link #startEmptyLog} is complete. */
+    public void finishRecovery() throws IOException {
+        Recovery.finish(files.disks().healthy());
     }
 
     public RunDirectory runDirectory() {
@@ -245,11 +270,11 @@ public final class Machine implements AutoCloseable {
 
     /** Returns the S3 endpoint's URL for other machines. */
     public String endpoint() {
-        return url(scheme(), self().address(), config.gateway().port());
+        return url(scheme(), address(), config.gateway().port());
     }
 
     public String consoleUrl() {
-        return url(scheme(), self().address(), consolePort);
+        return url(scheme(), address(), consolePort);
     }
 
     /** Returns the root credentials if this start has generated them. */
@@ -407,7 +432,14 @@ public final class Machine implements AutoCloseable {
                                         gatewayHost.equals("0.0.0.0") ? local : gatewayHost,
                                         config.gateway().port()),
                                 consoleUrl(),
+                                config.projection().jdbcUrl(),
+                                config.kafka().topicPrefix(),
                                 files.disks().directories().stream().map(Path::toString).toList()));
+    }
+
+    /** Before the start, the roster still has the address of the previous one. */
+    private String address() {
+        return OwnAddress.choose(config.server().address(), files.roster());
     }
 
     private String scheme() {
@@ -419,9 +451,12 @@ public final class Machine implements AutoCloseable {
     }
 
     private void stopRoles() throws InterruptedException {
+        MachineRoles running = roles;
+        Duration timeout =
+                running == null ? ROLES_STOP_MAX : ROLES_STOP_MAX.plus(running.handoverTime());
         Thread stopping = Thread.ofPlatform().daemon().name("stop-roles").start(logUsers::close);
-        if (!stopping.join(ROLES_STOP_MAX)) {
-            LOG.warn("the roles did not stop within {} s", ROLES_STOP_MAX.toSeconds());
+        if (!stopping.join(timeout)) {
+            LOG.warn("the roles did not stop within {} s", timeout.toSeconds());
         }
     }
 

@@ -1,9 +1,14 @@
 package io.cyxcloud.server.machine.run;
 
 import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.PortBlock;
+import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * What the operator has given to {@code cyxcloud server}.
@@ -23,6 +28,41 @@ public record MachineOptions(
     public MachineOptions {
         directories = List.copyOf(directories);
         environment = Map.copyOf(environment);
+    }
+
+    /** Returns the options of a machine that joins no cluster, in this process's environment. */
+    public static MachineOptions of(ConfigLoader settings, List<Path> directories) {
+        return new MachineOptions(settings, directories, "", "", false, System.getenv());
+    }
+
+    /**
+     * Returns the subdirectories d1, d2 and so on, to be used as disks.
+     *
+     * @throws OperatorException if a machine cannot have this many
+     */
+    public static List<Path> disksIn(Path parent, int count) {
+        if (count < 1 || count > PortBlock.DISKS_MAX) {
+            throw new OperatorException("--disks: expected 1 to " + PortBlock.DISKS_MAX);
+        }
+        return IntStream.rangeClosed(1, count).mapToObj(i -> parent.resolve("d" + i)).toList();
+    }
+
+    /** Changes the settings so that a machine runs on loopback, next to any others. */
+    public static ConfigLoader onFreePort(ConfigLoader settings) throws IOException {
+        return settings.flags(
+                List.of(
+                        "server.address=127.0.0.1",
+                        "gateway.port=" + freePort(),
+                        "server.firstPort=0",
+                        "console.port=0",
+                        "metrics.port=0"));
+    }
+
+    /** Returns a port on which nothing listens now. */
+    public static int freePort() throws IOException {
+        try (ServerSocket probe = new ServerSocket(0)) {
+            return probe.getLocalPort();
+        }
     }
 
     /** Omits the secrets. */

@@ -1,5 +1,6 @@
 package io.cyxcloud.server.machine.run;
 
+import io.cyxcloud.server.broker.BrokerDisk;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.machine.core.DiskState;
@@ -9,23 +10,31 @@ import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.disk.RosterStore;
 import io.cyxcloud.server.machine.disk.RunDirectory;
 import io.cyxcloud.server.machine.log.LogReplicas;
-import io.cyxcloud.server.machine.run.RolePlan.Place;
+import io.cyxcloud.server.machine.peer.SharedFiles;
 import io.cyxcloud.server.roles.RoleKind;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
 /** Derives the configuration of a server's roles from its roster and disks. Thread-safe. */
 final class MachinePlan {
     private static final String ORIGIN = "server";
 
-    private final RolePlan roles;
+    /** The default of {@code node.diskFreeMin}. */
+    private static final long NODE_FREE_BYTES_MIN = 64L << 20;
+
+    private final CyxConfig given;
+    private final ConfigLoader base;
+    private final RunDirectory run;
+    private final SharedFiles files;
     private final Duration waitMax;
     private final RosterStore roster;
-    private final List<RoleKind> optionalRoles;
 
     /**
      * Creates a plan.
@@ -37,12 +46,14 @@ final class MachinePlan {
             ConfigLoader settings,
             RosterStore roster,
             RunDirectory run,
-            RolePlan.Certificates certificates,
+            SharedFiles files,
             String listenHost,
             int consolePort) {
         this.roster = roster;
-        CyxConfig given = settings.load();
-        ConfigLoader base =
+        this.run = run;
+        this.files = files;
+        this.given = settings.load();
+        this.base =
                 settings.copy()
                         .set("net.listenAddress", listenHost, ORIGIN)
                         .setIfAbsent("gateway.host", listenHost)
@@ -54,15 +65,6 @@ final class MachinePlan {
                         // The other machines may start much later.
                         .setIfAbsent("kafka.waitMax", "3650d");
         this.waitMax = base.load().kafka().waitMax();
-        Supplier<ConfigLoader> common =
-                () -> {
-                    ConfigLoader config = base.copy();
-                    connection(roster.current(), run)
-                            .forEach((key, value) -> config.set(key, value, ORIGIN));
-                    return config;
-                };
-        this.roles = new RolePlan(ORIGIN, given, common, certificates);
-        this.optionalRoles = roles.optionalRoles(true, !given.projection().jdbcUrl().isEmpty());
     }
 
     /** Returns the keys with which roles and local commands reach the cluster. */
@@ -78,7 +80,7 @@ final class MachinePlan {
 
     /** Returns the configuration of what the roles share, which has an operator's certificate. */
     ConfigLoader shared() throws IOException {
-        return roles.operator(roster.identity().name());
+        return role(PeerRole.OPERATOR, roster.identity().name());
     }
 
     /** Returns how long a startup step may stall. */
@@ -88,7 +90,14 @@ final class MachinePlan {
 
     /** Returns the roles that use no disk and that a PUT does not need. */
     List<RoleKind> optionalRoles() {
-        return optionalRoles;
+        List<RoleKind> kinds = new ArrayList<>(List.of(RoleKind.CONSOLE));
+        if (!given.projection().jdbcUrl().isEmpty()) {
+            kinds.add(RoleKind.PROJECTION);
+        }
+        if (!given.notifications().targets().isEmpty()) {
+            kinds.add(RoleKind.NOTIFICATIONS);
+        }
+        return kinds;
     }
 
     /** Returns the number of standby replicas that the metadata role needs now. */
@@ -97,7 +106,7 @@ final class MachinePlan {
                 roster.current().members().stream()
                         .filter(machine -> !machine.disks().isEmpty())
                         .count();
-        return RolePlan.standbys(machines);
+        return machines > 1 ? 1 : 0;
     }
 
     CyxConfig placement(Disk stateDisk, int standbys) throws IOException {
@@ -105,21 +114,32 @@ final class MachinePlan {
         // The log's first backup files must not be written while only one disk has joined.
         long activeDisks =
                 self.disks().stream().filter(disk -> disk.state() == DiskState.ACTIVE).count();
-        Place place = place(self.ports().metadata(), stateDisk.state().resolve("placement"));
-        return roles.placement(self.name(), place)
+        Path directory = stateDisk.state().resolve("placement");
+        return listening("placement", self.name(), self.ports().metadata(), directory)
                 .setIfAbsent("cluster.nodesMin", String.valueOf(Math.clamp(activeDisks, 1, 3)))
                 .set("placement.standbys", String.valueOf(standbys), ORIGIN)
                 .load();
     }
 
     CyxConfig repair(Disk stateDisk) throws IOException {
-        return roles.repair(roster.identity().name(), stateDisk.state().resolve("repair")).load();
+        return role(PeerRole.REPAIR, roster.identity().name())
+                .set("repair.dataDir", stateDisk.state().resolve("repair").toString(), ORIGIN)
+                .load();
     }
 
     CyxConfig node(Disk disk) throws IOException {
         MachineEntry self = roster.self();
-        Place place = place(self.ports().node(disk.number()), disk.shards());
-        return roles.node(disk.name().toString(), place, disk.root())
+        String id = disk.name().toString();
+        // The node may share its file system with a log replica, and must stop filling it first.
+        long logFreeMin =
+                BrokerDisk.freeBytesMin(
+                        Files.getFileStore(disk.root()).getTotalSpace(),
+                        given.kafka().diskFreeMin().bytes());
+        return listening("node", id, self.ports().node(disk.number()), disk.shards())
+                .set("node.id", id, ORIGIN)
+                .setIfAbsent(
+                        "node.diskFreeMin",
+                        String.valueOf(Math.max(NODE_FREE_BYTES_MIN, 2 * logFreeMin)))
                 .set("node.hostName", self.name(), ORIGIN)
                 .set("node.fileSystem", self.disk(disk.number()).orElseThrow().fileSystem(), ORIGIN)
                 .set("node.dataDirs", "", ORIGIN)
@@ -128,10 +148,20 @@ final class MachinePlan {
 
     /** Returns the configuration of a role that uses no disk. */
     CyxConfig diskless(RoleKind kind) throws IOException {
-        return roles.role(kind, roster.identity().name()).load();
+        return role(PeerRole.parse(kind.command()), roster.identity().name()).load();
     }
 
-    private Place place(int port, Path directory) {
-        return new Place(roster.current().host(roster.identity().number()), port, directory);
+    private ConfigLoader listening(String kind, String name, int port, Path directory)
+            throws IOException {
+        return role(PeerRole.parse(kind), name)
+                .set(kind + ".host", roster.current().host(roster.identity().number()), ORIGIN)
+                .set(kind + ".port", String.valueOf(port), ORIGIN)
+                .set(kind + ".dataDir", directory.toString(), ORIGIN);
+    }
+
+    private ConfigLoader role(PeerRole role, String name) throws IOException {
+        ConfigLoader config = base.copy();
+        connection(roster.current(), run).forEach((key, value) -> config.set(key, value, ORIGIN));
+        return config.tls(files.certificate(new PeerIdentity(role, name)), ORIGIN);
     }
 }

@@ -1,10 +1,16 @@
 package io.cyxcloud.server.machine.run;
 
+import static java.util.Objects.requireNonNull;
+
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.placement.client.ClusterView;
+import io.cyxcloud.placement.selection.core.SpreadRules;
+import io.cyxcloud.placement.selection.core.StandardClass;
 import io.cyxcloud.placement.store.BoundedRocksDb;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.CloseableStack;
@@ -17,6 +23,7 @@ import io.cyxcloud.server.machine.disk.DiskSet;
 import io.cyxcloud.server.machine.disk.RosterStore;
 import io.cyxcloud.server.machine.log.core.LogLayout;
 import io.cyxcloud.server.machine.peer.PeerProbes;
+import io.cyxcloud.server.machine.peer.core.LinkReport.WriteShare;
 import io.cyxcloud.server.metrics.HealthChecks;
 import io.cyxcloud.server.process.StartupWatch;
 import io.cyxcloud.server.roles.NodeRole;
@@ -33,6 +40,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +56,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MachineRoles.class);
     private static final Duration UNWRITABLE_CHECK_PERIOD = Duration.ofMillis(500);
     private static final Duration STOP_STAGE_TIMEOUT = Duration.ofSeconds(7);
-    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(8);
     private static final Duration STATE_MOVE_TIMEOUT = Duration.ofSeconds(20);
 
     /** After an exclusion, a role's last run holds its files until its Kafka calls time out. */
@@ -63,9 +71,10 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private final BooleanSupplier isLogCaughtUp;
     private final StateDisk stateDisk;
     private final Map<Integer, RoleKeeper> nodes = new TreeMap<>();
-    private final RoleSet roles = new RoleSet(RoleKeeper.Policy.UNATTENDED);
+    private final RoleSet roles = new RoleSet();
     private volatile Optional<String> gatewayPending = Optional.empty();
     private volatile boolean hasRejoined;
+    private volatile @Nullable Thread rebuildWait;
     private boolean isExcluded;
     private boolean closed;
     private boolean startsAll;
@@ -178,20 +187,42 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     /** Notes when this machine does its full share again, so that another one may stop. */
     synchronized void checkRejoined() {
         // A running node has opened the cluster map, so reading it does not block.
-        hasRejoined =
-                hasRejoined
-                        || (Stream.of(RoleKind.PLACEMENT, RoleKind.REPAIR, RoleKind.CONSOLE)
-                                        .allMatch(kind -> keeper(kind).isRunning())
-                                && context.healthChecks()
-                                        .problemNow(RoleKind.PLACEMENT.command())
-                                        .isEmpty()
-                                && isLogCaughtUp.getAsBoolean()
-                                && disks.healthy().stream()
-                                        .allMatch(disk -> isNodeRunning(disk) && !isSilent(disk)));
+        if (!hasRejoined
+                && Stream.of(RoleKind.PLACEMENT, RoleKind.REPAIR, RoleKind.CONSOLE)
+                        .allMatch(kind -> keeper(kind).isRunning())
+                && context.healthChecks().problemNow(RoleKind.PLACEMENT.command()).isEmpty()
+                && isLogCaughtUp.getAsBoolean()
+                && disks.healthy().stream()
+                        .allMatch(disk -> isNodeRunning(disk) && !isSilent(disk))) {
+            rebuildWait = RebuildWait.start(this::canRebuild, context::chunkCounts);
+            hasRejoined = true;
+        }
+    }
+
+    private synchronized boolean canRebuild() {
+        return !closed
+                && hasFailover()
+                && StandardClass.members(context.cluster().map()).stream()
+                        .allMatch(node -> node.health().acceptsShards());
+    }
+
+    /** Counts the working disks, because the map shows those of an excluded machine as failed. */
+    WriteShare writeShare(ClusterView cluster) {
+        ClusterMap map = cluster.map();
+        StorageClass standard = cluster.fit(StorageClass.STANDARD);
+        long diskCount =
+                disks.healthy().stream()
+                        .flatMap(disk -> map.node(disk.name().node()).stream())
+                        .filter(node -> node.adminState() == null && !node.full())
+                        .count();
+        return new WriteShare(
+                (int) Math.min(diskCount, SpreadRules.limits(map, standard).host()),
+                standard.scheme().writeQuorum());
     }
 
     private Optional<String> rejoinProblem() {
-        return hasRejoined || !hasFailover()
+        boolean isComplete = hasRejoined && !requireNonNull(rebuildWait).isAlive();
+        return isComplete || !hasFailover()
                 ? Optional.empty()
                 : Optional.of("its log replica, metadata or disks are catching up");
     }
@@ -267,7 +298,10 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                     disks.healthy().stream()
                             .filter(disk -> !isNodeRunning(disk) || !isInClusterMap(disk))
                             .findFirst()
-                            .map(disk -> "disk " + disk + " is not in service yet")
+                            .map(disk ->
+                                    isNodeRunning(disk)
+                                            ? "metadata has not registered disk " + disk + " yet"
+                                            : "disk " + disk + " is not in service yet")
                             .or(this::lostNodeInUse)
                             .or(() -> StartupBuckets.create(config, context.metadata(config)));
             gatewayPending = pending;
@@ -355,12 +389,17 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
         return roles.keeper(kind, kind.command());
     }
 
+    /** Returns the additional time that {@link #close} needs to hand its work over. */
+    Duration handoverTime() {
+        return hasRejoined && hasFailover() ? HANDOVER_TIMEOUT : Duration.ZERO;
+    }
+
     /** Stops the roles that use metadata and nodes, and then those. */
     @Override
     public void close() {
         boolean handsOver;
         synchronized (this) {
-            handsOver = !closed && hasRejoined && hasFailover();
+            handsOver = !closed && handoverTime().isPositive();
             closed = true;
         }
         Predicate<RoleKind> isStore = kind -> kind == RoleKind.NODE || kind == RoleKind.PLACEMENT;

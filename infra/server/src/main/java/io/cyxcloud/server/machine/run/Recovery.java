@@ -1,5 +1,6 @@
 package io.cyxcloud.server.machine.run;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.core.DiskEntry;
 import io.cyxcloud.server.machine.core.DiskName;
@@ -10,6 +11,8 @@ import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.disk.DiskSet;
 import io.cyxcloud.server.machine.log.ForeignReplicas;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 
 /**
@@ -18,6 +21,9 @@ import java.util.List;
  * listed and without it, or declared lost (D292). Blocking.
  */
 public final class Recovery {
+    /** Exists on each disk from before the new log is created until it is complete. */
+    private static final String UNFINISHED = "recovery-unfinished";
+
     private final List<Disk> listed;
     private final List<String> lost;
     private final boolean isDamaged;
@@ -67,6 +73,30 @@ public final class Recovery {
                             .formatted(String.join(",", missing)));
         }
         return roster;
+    }
+
+    /** Keeps a server from taking an empty or partial log for the cluster's. */
+    static void begin(List<Disk> disks) throws IOException {
+        for (Disk disk : disks) {
+            DurableFiles.replace(disk.shared().resolve(UNFINISHED), "");
+        }
+    }
+
+    static void finish(List<Disk> disks) throws IOException {
+        for (Disk disk : disks) {
+            if (Files.deleteIfExists(disk.shared().resolve(UNFINISHED))) {
+                DurableFiles.sync(disk.shared());
+            }
+        }
+    }
+
+    /** Throws {@link OperatorException} if a recovery was interrupted or has failed. */
+    static void requireFinished(List<Disk> disks) {
+        if (disks.stream().anyMatch(disk -> Files.exists(disk.shared().resolve(UNFINISHED)))) {
+            throw new OperatorException(
+                    "a recovery of the log has not finished. Delete nothing, and run"
+                            + " 'cyxcloud log recover --damaged' with all disks");
+        }
     }
 
     /** Throws {@link OperatorException} if another machine is running. */

@@ -67,7 +67,8 @@ final class Resume {
                     && ForcedQuorum.voters(before, disks).stream().anyMatch(this::covers)) {
                 ForcedQuorum.plan(before, self, disks, acceptsLoss).apply();
             }
-            report.accept("%s is already removed; --resume is no longer needed.".formatted(name));
+            report.accept(
+                    "Already resumed without %s; --resume is no longer needed.".formatted(name));
             return;
         }
         for (MachineEntry other : before.members()) {
@@ -80,7 +81,7 @@ final class Resume {
         ForcedQuorum quorum = ForcedQuorum.plan(declare(before, self), self, disks, acceptsLoss);
         var _ = files.roster().update(roster -> declare(roster, self));
         quorum.apply();
-        report.accept("Resuming without " + name + ", which is removed for good.");
+        report.accept("Resuming without " + name + ". The removal is permanent.");
     }
 
     /** Returns whether the roster already has the loss. */
@@ -121,7 +122,7 @@ final class Resume {
         if (own.state() == MachineState.DRAINING
                 || own.disks().stream().allMatch(one -> one.state() != DiskState.ACTIVE)) {
             throw refuse(
-                    "the survivor was being drained, so the log may have continued without it. Bring the other back, or use 'cyxcloud log recover'");
+                    "the survivor was being drained, so the log may have continued without it. Bring the other back, or run 'cyxcloud log recover --damaged' with all disks");
         }
         Roster next = roster;
         for (Loss loss : losses) {

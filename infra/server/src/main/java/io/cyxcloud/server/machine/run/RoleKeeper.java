@@ -1,11 +1,11 @@
 package io.cyxcloud.server.machine.run;
 
-import static java.util.Objects.requireNonNull;
-
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,9 +31,6 @@ final class RoleKeeper {
          */
         static final Policy UNATTENDED =
                 new Policy(3, Duration.ofSeconds(2), Duration.ofSeconds(10));
-
-        /** For a caller that handles a failure, and that reuses a stopped role's files and port. */
-        static final Policy DIRECTED = new Policy(1, Duration.ZERO, Duration.ofDays(1));
     }
 
     /**
@@ -53,7 +50,6 @@ final class RoleKeeper {
     private boolean isStarting;
     private boolean isRunning;
     private volatile long retryUntilNs = System.nanoTime();
-    private @Nullable Exception startFailure;
 
     /** Belongs to the thread, of which there is at most one at a time. */
     private @Nullable AutoCloseable role;
@@ -72,37 +68,10 @@ final class RoleKeeper {
         wanted = next;
         generation++;
         isRunning = false;
-        startFailure = null;
         if (thread == null) {
             thread = Thread.ofPlatform().daemon().name("keep-" + name).start(this::converge);
         } else if (isStarting) {
             thread.interrupt();
-        }
-    }
-
-    /**
-     * Starts or restarts the role, and waits until it runs. An interrupt abandons the start.
-     *
-     * @throws Exception the failure of the last attempt
-     */
-    void start(Callable<AutoCloseable> start) throws Exception {
-        Thread working;
-        synchronized (this) {
-            want(new Wanted(new Object(), start, _ -> {}));
-            working = requireNonNull(thread);
-        }
-        try {
-            working.join();
-        } catch (InterruptedException e) {
-            want(null);
-            throw e;
-        }
-        synchronized (this) {
-            if (!isRunning) {
-                throw startFailure != null
-                        ? startFailure
-                        : new IllegalStateException(name + " was stopped while it started");
-            }
         }
     }
 
@@ -149,7 +118,6 @@ final class RoleKeeper {
                 isCurrent = generation == current;
                 if (isCurrent) {
                     isRunning = role != null;
-                    startFailure = failure;
                     thread = null;
                 }
             }
@@ -168,7 +136,7 @@ final class RoleKeeper {
                 if (attempt > 1) {
                     Thread.sleep(policy.retryDelay());
                 }
-                role = target.start().call();
+                role = call(target.start());
                 return null;
             } catch (Exception e) {
                 if ((attempt >= policy.attemptsMax() && System.nanoTime() - retryUntilNs >= 0)
@@ -176,9 +144,40 @@ final class RoleKeeper {
                     return e;
                 }
                 LOG.warn("failed to start {}, retrying: {}", name, e.toString());
-            } catch (Error e) {
-                return new ExecutionException(e); // such as a native library that cannot load
             }
+        }
+    }
+
+    /** Starts the role on another thread, which is abandoned if its disk ignores an interrupt. */
+    private AutoCloseable call(Callable<AutoCloseable> start) throws Exception {
+        CompletableFuture<AutoCloseable> started = new CompletableFuture<>();
+        Thread starter =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("start-" + name)
+                        .start(() -> {
+                            try {
+                                started.complete(start.call());
+                            } catch (Exception
+                                    | Error e) { // such as a native library that cannot load
+                                started.completeExceptionally(e);
+                            }
+                        });
+        try {
+            return started.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof Exception cause ? cause : e;
+        } catch (InterruptedException e) {
+            starter.interrupt();
+            var _ =
+                    started.thenAcceptAsync(
+                                    this::close,
+                                    Thread.ofPlatform().daemon().name("stop-" + name)::start)
+                            .copy()
+                            .orTimeout(policy.stopTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                            .exceptionally(_ -> null)
+                            .join();
+            throw e;
         }
     }
 

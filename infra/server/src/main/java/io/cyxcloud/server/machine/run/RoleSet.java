@@ -12,15 +12,11 @@ final class RoleSet {
     private record Role(RoleKind kind, String name) {}
 
     private final Map<Role, RoleKeeper> keepers = new ConcurrentHashMap<>();
-    private final RoleKeeper.Policy policy;
-
-    RoleSet(RoleKeeper.Policy policy) {
-        this.policy = policy;
-    }
 
     /** Returns a role's keeper, which starts nothing until it is asked to. */
     RoleKeeper keeper(RoleKind kind, String name) {
-        return keepers.computeIfAbsent(new Role(kind, name), _ -> new RoleKeeper(name, policy));
+        return keepers.computeIfAbsent(
+                new Role(kind, name), _ -> new RoleKeeper(name, RoleKeeper.Policy.UNATTENDED));
     }
 
     /** See {@link RoleKeeper#retryFor}. */

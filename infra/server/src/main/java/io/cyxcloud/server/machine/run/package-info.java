@@ -1,4 +1,4 @@
-/** Runs many roles in one process, for {@code server} and {@code dev}. */
+/** Runs many roles in one process, for {@code server}. */
 @NullMarked
 package io.cyxcloud.server.machine.run;
 

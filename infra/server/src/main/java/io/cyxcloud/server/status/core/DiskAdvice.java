@@ -28,6 +28,12 @@ public final class DiskAdvice {
         return Optional.of(
                 obstacle(status.map(), status.redundancy(), status.logReplicas(), status.atMs())
                         .or(() -> status.findings().reasons().stream().findFirst())
+                        .or(() ->
+                                status.nodes().stream()
+                                        .filter(node ->
+                                                node.isUnchecked() || node.isCheckingShards())
+                                        .map(node -> node.info().id() + " is checking its shards")
+                                        .findFirst())
                         .map(why ->
                                 new Pulling(false, "Do not pull a working disk now: " + why + "."))
                         .orElse(new Pulling(true, "It is safe to replace one disk now.")));

@@ -99,6 +99,11 @@ public record HealthVerdict(State state, List<String> reasons) {
                 nodes.stream().filter(node -> node.usedFraction() > FILL_MAX),
                 "node is more than 90 % full",
                 "nodes are more than 90 % full");
+        add(
+                warnings,
+                nodes.stream().filter(NodeStatus::isUnchecked),
+                "node has not confirmed its shards yet",
+                "nodes have not confirmed their shards yet");
         for (NodeStatus node : nodes) {
             if (node.isCheckingShards()) {
                 warnings.add(node.info().id() + " has damaged files, and is checking its shards");

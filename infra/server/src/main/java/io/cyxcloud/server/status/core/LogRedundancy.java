@@ -98,6 +98,7 @@ public record LogRedundancy(List<Replica> replicas, List<Partition> partitions) 
                         .filter(replica -> !isInSync(replica))
                         .map(Replica::name)
                         .collect(Collectors.joining(", "));
+        String verb = behind.contains(",") ? " are" : " is";
         boolean stopped = !acceptsWrites();
         if (behind.isEmpty() && !stopped) {
             return Optional.empty();
@@ -109,7 +110,7 @@ public record LogRedundancy(List<Replica> replicas, List<Partition> partitions) 
                         "the log %s: %s down or behind. Start it, or replace it if it is lost"
                                 .formatted(
                                         stopped ? "rejects writes" : "has reduced redundancy",
-                                        behind.isEmpty() ? "a replica is" : behind + " is")));
+                                        behind.isEmpty() ? "a replica is" : behind + verb)));
     }
 
     /**

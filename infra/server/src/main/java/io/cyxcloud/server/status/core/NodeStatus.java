@@ -2,6 +2,7 @@ package io.cyxcloud.server.status.core;
 
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.server.machine.core.DiskName;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,8 +10,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param heartbeat null if none has arrived since the fold started
  * @param lastHeartbeatMs the heartbeat's log timestamp in Unix ms, or 0 if there is none
+ * @param hasUncountedDamage whether it has found damage that the chunk counts may not include
  */
-public record NodeStatus(NodeInfo info, @Nullable Heartbeat heartbeat, long lastHeartbeatMs) {
+public record NodeStatus(
+        NodeInfo info,
+        @Nullable Heartbeat heartbeat,
+        long lastHeartbeatMs,
+        boolean hasUncountedDamage) {
     /** Returns the bytes used, or 0 without a heartbeat. */
     public long usedBytes() {
         return heartbeat == null ? 0 : heartbeat.usedBytes();
@@ -40,9 +46,15 @@ public record NodeStatus(NodeInfo info, @Nullable Heartbeat heartbeat, long last
 
     /** Returns whether the node is in service, but has found damage of unknown extent. */
     public boolean isCheckingShards() {
-        return info.health().acceptsShards()
-                && heartbeat != null
-                && heartbeat.scrubPermille() == Heartbeat.SUSPECT;
+        return info.health().isResponsive() && hasUncountedDamage;
+    }
+
+    /** Returns whether a server's disk is in service, but may have lost shards before its start. */
+    public boolean isUnchecked() {
+        return info.health().isResponsive()
+                && (heartbeat == null
+                        ? DiskName.parse(info.id().value()).isPresent()
+                        : heartbeat.scrubPermille() == Heartbeat.UNCHECKED);
     }
 
     /** Returns the problem that the node reports, or an empty string. */

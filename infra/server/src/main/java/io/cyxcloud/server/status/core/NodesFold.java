@@ -14,7 +14,12 @@ import java.util.stream.Collectors;
  * latest heartbeat of each node in it. Thread-safe.
  */
 public final class NodesFold {
-    private record ReceivedHeartbeat(Heartbeat heartbeat, long atMs) {}
+    /** The last suspect heartbeat was at {@code suspectMs}, on the same clock; 0 if none was. */
+    private record ReceivedHeartbeat(Heartbeat heartbeat, long atMs, long suspectMs) {
+        boolean wasSuspectWithin(long ageMs) {
+            return suspectMs > 0 && Math.abs(atMs - suspectMs) <= ageMs;
+        }
+    }
 
     private final Map<NodeId, ReceivedHeartbeat> latest = new HashMap<>();
     private ClusterMap map = ClusterMap.EMPTY;
@@ -35,7 +40,12 @@ public final class NodesFold {
      */
     public synchronized void apply(Heartbeat heartbeat, long atMs) {
         if (map.node(heartbeat.node()).isPresent()) {
-            latest.put(heartbeat.node(), new ReceivedHeartbeat(heartbeat, atMs));
+            ReceivedHeartbeat before = latest.get(heartbeat.node());
+            long suspectMs =
+                    heartbeat.scrubPermille() == Heartbeat.SUSPECT
+                            ? atMs
+                            : before == null ? 0 : before.suspectMs();
+            latest.put(heartbeat.node(), new ReceivedHeartbeat(heartbeat, atMs, suspectMs));
         }
     }
 
@@ -44,14 +54,23 @@ public final class NodesFold {
     }
 
     /** Returns the nodes in id order, excluding removed ones. */
-    public synchronized List<NodeStatus> nodes() {
+    public List<NodeStatus> nodes() {
+        return nodes(0);
+    }
+
+    /** Returns the nodes for a status whose chunks were counted some time ago. */
+    public synchronized List<NodeStatus> nodes(long countAgeMs) {
         return map.nodes().stream()
                 .filter(node -> !node.hasAdminState(AdminStateKind.REMOVED))
                 .map(node -> {
                     ReceivedHeartbeat last = latest.get(node.id());
                     return last == null
-                            ? new NodeStatus(node, null, 0)
-                            : new NodeStatus(node, last.heartbeat(), last.atMs());
+                            ? new NodeStatus(node, null, 0, false)
+                            : new NodeStatus(
+                                    node,
+                                    last.heartbeat(),
+                                    last.atMs(),
+                                    last.wasSuspectWithin(countAgeMs));
                 })
                 .toList();
     }

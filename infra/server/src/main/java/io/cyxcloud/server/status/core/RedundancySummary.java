@@ -113,15 +113,7 @@ public record RedundancySummary(List<ClassLevels> classes, long ageMs) {
                     && level.availableCount() == count.availableCount()
                     && level.lossesSurvived() == count.lossesSurvived()
                     && level.settling() == count.settling()) {
-                levels.set(
-                        i,
-                        new ChunkCount(
-                                level.coding(),
-                                level.availableCount(),
-                                level.lossesSurvived(),
-                                level.settling(),
-                                level.chunkCount() + count.chunkCount(),
-                                level.dataBytes() + count.dataBytes()));
+                levels.set(i, level.plus(count));
                 return;
             }
         }

@@ -1,19 +1,14 @@
 package io.cyxcloud.server.status.core;
 
-import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.placement.selection.core.FaultTolerance;
 import io.cyxcloud.placement.selection.core.Protection;
 import io.cyxcloud.placement.selection.core.Protection.Domains;
 import io.cyxcloud.placement.selection.core.StandardClass;
-import io.cyxcloud.placement.selection.core.StoredSchemes;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
@@ -25,6 +20,11 @@ import java.util.function.ToIntFunction;
  * @param statement the only wording of it, for the banner, the status and the console
  */
 public record Tolerance(List<Domains> domains, String statement) {
+    private static final Tolerance UNCONFIRMED =
+            new Tolerance(
+                    List.of(),
+                    "What may fail is unknown until all disks have confirmed their shards.");
+
     public static Tolerance of(ClusterStatus status) {
         RedundancySummary chunks = status.redundancy();
         LogRedundancy log = status.logReplicas();
@@ -33,6 +33,9 @@ public record Tolerance(List<Domains> domains, String statement) {
         if (chunks == null || log == null || status.isStale() || members.isEmpty()) {
             return new Tolerance(
                     List.of(), "What may fail is unknown. Assume that there is no redundancy.");
+        }
+        if (chunks.chunkCount() > 0 && status.nodes().stream().anyMatch(NodeStatus::isUnchecked)) {
+            return UNCONFIRMED;
         }
         List<Domains> domains = new ArrayList<>();
         for (Domains layout : Protection.of(map).domains()) {
@@ -51,6 +54,13 @@ public record Tolerance(List<Domains> domains, String statement) {
             domains.add(
                     new Domains(kind, layout.count(), data, Math.clamp(service, 0, serviceMax)));
         }
+        // A disk under check is subtracted on top of its reported losses, so zero may be too low.
+        if (domains.getFirst().dataSurvives() == 0
+                && members.size() > 1
+                && chunks.lostCount() == 0
+                && status.nodes().stream().anyMatch(NodeStatus::isCheckingShards)) {
+            return UNCONFIRMED;
+        }
         String scope =
                 DiskAdvice.isOfServers(map)
                         ? ""
@@ -60,29 +70,18 @@ public record Tolerance(List<Domains> domains, String statement) {
 
     private static int shardsSurvive(
             ClusterStatus status, RedundancySummary chunks, Domains layout) {
-        ClusterMap map = status.map();
         FailureDomain kind = layout.kind();
-        int doubtful = (int) status.nodes().stream().filter(Tolerance::isDoubtful).count();
-        int count = layout.dataSurvives();
-        long dataBytes = 0;
-        for (ChunkCount level : chunks.all()) {
-            if (level.settling()) {
-                continue;
-            }
-            dataBytes += level.dataBytes();
-            int losses = Math.max(0, level.lossesSurvived() - doubtful);
-            var rules = StoredSchemes.target(map, level.coding());
-            if (kind == FailureDomain.DISK) {
-                count = Math.min(count, losses);
-            } else if (rules.scheme().equals(level.coding().scheme())) {
-                count = Math.min(count, FaultTolerance.of(map, rules, losses).of(kind));
-            } else {
-                return 0; // It was placed for an earlier layout, perhaps on one machine.
-            }
-        }
-        return kind == FailureDomain.DISK || bytesOutside(status.nodes(), kind, count) >= dataBytes
-                ? count
-                : 0;
+        int doubtful =
+                (int)
+                        status.nodes().stream()
+                                .filter(Tolerance::isDoubtful)
+                                .map(node -> kind.nameOf(node.info()))
+                                .distinct()
+                                .count();
+        return chunks.all().stream()
+                .filter(level -> !level.settling())
+                .mapToInt(level -> Math.max(0, level.survived(kind) - doubtful))
+                .reduce(layout.dataSurvives(), Math::min);
     }
 
     /** The shards of such a node still count as available. */
@@ -92,21 +91,6 @@ public record Tolerance(List<Domains> domains, String statement) {
                 || node.health() == NodeHealth.SUSPECTED
                 || node.health() == NodeHealth.MAINTENANCE
                 || (node.health() == NodeHealth.DEGRADED && !node.full());
-    }
-
-    /**
-     * Returns the shard bytes without the fullest domains, which shows a machine yet to be filled.
-     */
-    private static long bytesOutside(List<NodeStatus> nodes, FailureDomain kind, int lostCount) {
-        Map<String, Long> bytes = new HashMap<>();
-        for (NodeStatus node : nodes) {
-            long live = node.heartbeat() == null ? 0 : node.heartbeat().liveBytes();
-            bytes.merge(kind.nameOf(node.info()), live, Long::sum);
-        }
-        return bytes.values().stream()
-                .sorted()
-                .limit(Math.max(0, bytes.size() - lostCount))
-                .reduce(0L, Long::sum);
     }
 
     /** Brokers that are run separately count as one rack and one datacenter. */

@@ -36,7 +36,7 @@ function checkpointCard({log, atMs}) {
     pairs([
       ['Activity', log.activity || 'idle'],
       ['Newest checkpoint', log.checkpointMs ? `number ${log.checkpoint}, ${bytes(log.checkpointBytes)}, ${ago(log.checkpointMs, atMs)}` : 'none yet'],
-      ['Recovery point', log.recoveryPointMs ? ago(log.recoveryPointMs, atMs) : 'none yet'],
+      ['Recovery point', log.recoveryPointMs ? ago(log.recoveryPointMs, atMs) : 'not confirmed yet'],
       ['Log size', `${bytes(log.bytes)} of ${bytes(log.bytesMax)}`],
     ]),
     actions(can('requestCheckpoint') && button('Write a checkpoint', request)));

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.server.broker.CommitMarks;
 import io.cyxcloud.server.broker.MetadataLog;
 import io.cyxcloud.server.broker.recovery.ReplicaRecovery.IncompleteException;
 import io.cyxcloud.server.broker.recovery.ReplicaRecovery.Peer;
@@ -12,6 +13,7 @@ import io.cyxcloud.testkit.FileDamage;
 import io.cyxcloud.testkit.Repetitions;
 import io.cyxcloud.testkit.Seeds;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -26,6 +28,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.VotersRecord;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.NoOpRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
@@ -36,6 +39,8 @@ import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damages the files of three replicas, and expects the original bytes after their recovery. */
 class ReplicaRecoveryTest {
@@ -72,11 +77,11 @@ class ReplicaRecoveryTest {
         for (int round = 0; round < ROUNDS; round++) {
             create(random.nextBoolean());
             int oneIn = 1 + random.nextInt(6);
-            int kind = random.nextInt(8);
+            List<FileDamage> kinds = List.of(FileDamage.values());
+            int kind = random.nextInt(2 * kinds.size());
             for (Path file : FileDamage.filesIn(replicas.getFirst().root())) {
                 if (!file.endsWith("meta.properties") && random.nextInt(oneIn) == 0) {
-                    List.of(FileDamage.values())
-                            .get(kind < 4 ? kind : random.nextInt(4))
+                    kinds.get(kind < kinds.size() ? kind : random.nextInt(kinds.size()))
                             .apply(file, random);
                 }
             }
@@ -128,6 +133,64 @@ class ReplicaRecoveryTest {
         recover(replicas.getFirst(), replicas.subList(0, 2));
         replicas.subList(1, 3).clear();
         assertIntact();
+    }
+
+    @Test
+    void aCutAfterTheLastCheckpointWaitsForTheOnlyOtherCopy() throws IOException {
+        for (LogPartition partition : List.of(PLAIN, CONTROLLER)) {
+            for (boolean losesMarks : List.of(false, true)) {
+                create(false);
+                TestReplica own = replicas.getFirst();
+                own.commit(partition);
+                if (losesMarks) {
+                    Files.delete(own.root().resolve(CommitMarks.FILE_NAME));
+                }
+                for (TestReplica shorter : replicas.subList(0, 2)) {
+                    rewrite(shorter, partition, batches(partition).subList(0, BATCH_COUNT - 1));
+                }
+
+                assertRefused(own, replicas.subList(0, 2), IncompleteException.Kind.PEER_MISSING);
+                recoverAll();
+            }
+        }
+    }
+
+    @Test
+    void theOnlyReplicaDoesNotTakeACommittedBatchForATornWrite() throws IOException {
+        create(false);
+        replicas.subList(1, 3).clear();
+        TestReplica own = replicas.getFirst();
+        own.commit(PLAIN);
+        corrupt(own, PLAIN, BATCH_COUNT - 1);
+
+        assertRefused(own, replicas, IncompleteException.Kind.RECORDS_LOST);
+    }
+
+    @Test
+    void committedRecordsThatTheOthersHaveOverwrittenAreNotLeftToKafka() throws IOException {
+        create(false);
+        TestReplica own = replicas.getFirst();
+        own.commit(PLAIN);
+        List<MemoryRecords> diverged = new ArrayList<>(batches(PLAIN).subList(0, 4));
+        diverged.add(batch(diverged.getLast().firstBatch().nextOffset(), 99, new byte[1]));
+
+        rewrite(replicas.get(1), PLAIN, diverged);
+        recover(own, replicas);
+        rewrite(replicas.get(2), PLAIN, diverged);
+        assertRefused(own, replicas, IncompleteException.Kind.DIVERGED);
+    }
+
+    @Test
+    void aReplicaThatNeedsEveryVoterDoesNotLeaveOutOneThatFails() throws IOException {
+        create(true);
+        TestReplica own = replicas.getFirst();
+        Files.delete(own.files().directory(CONTROLLER).resolve("quorum-state"));
+        List<Peer> peers = peers(own, replicas);
+        Files.createDirectory(replicas.getLast().root().resolve(ReplicaFiles.STARTS));
+
+        assertThatThrownBy(() -> recover(own, peers, 3))
+                .hasMessage("its vote is damaged, and one is away");
+        assertRefused(own, replicas.subList(0, 2), IncompleteException.Kind.PEER_MISSING);
     }
 
     @Test
@@ -239,6 +302,55 @@ class ReplicaRecoveryTest {
         assertRefused(own, replicas.subList(0, 2), IncompleteException.Kind.PEER_MISSING);
         recover(own, replicas);
         assertThat(own.files().summary().epoch()).isEqualTo(51);
+    }
+
+    @Test
+    void anObserverNeverStartsInALaterEpochThanTheVoters() throws IOException {
+        create(false);
+        TestReplica own = replicas.getFirst();
+        var voter = new VotersRecord.Voter().setVoterId(replicas.getLast().files().summary().id());
+        List<MemoryRecords> log = new ArrayList<>(batches(CONTROLLER));
+        log.add(
+                MemoryRecords.withVotersRecord(
+                        log.getLast().firstBatch().nextOffset(),
+                        0,
+                        log.getLast().firstBatch().partitionLeaderEpoch(),
+                        ByteBuffer.allocate(1_024),
+                        new VotersRecord().setVoters(List.of(voter))));
+        for (TestReplica replica : replicas) {
+            rewrite(replica, CONTROLLER, log);
+        }
+        recover(own, replicas);
+
+        own.files().controller().enterEpoch(10);
+        assertRefused(own, replicas, IncompleteException.Kind.CONTROLLER_LOG_LOST);
+        Files.delete(own.files().directory(CONTROLLER).resolve("quorum-state"));
+        assertRefused(own, replicas, IncompleteException.Kind.CONTROLLER_LOG_LOST);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {BATCH_COUNT / 2, BATCH_COUNT})
+    void aDamagedTailThatNoOtherReplicaReceivedIsDropped(int sharedCount) throws IOException {
+        create(false);
+        List<MemoryRecords> agreed = new ArrayList<>();
+        List<MemoryRecords> appended = new ArrayList<>();
+        for (int i = 0; i < BATCH_COUNT; i++) {
+            agreed.add(batch(i, i < sharedCount ? 1 : 2, new byte[1]));
+        }
+        for (int i = 0; i < sharedCount + 4; i++) {
+            appended.add(batch(i, 1, new byte[1]));
+        }
+        TestReplica own = replicas.getFirst();
+        for (TestReplica replica : replicas) {
+            rewrite(replica, PLAIN, replica.equals(own) ? appended : agreed);
+        }
+        original.put(PLAIN, replicas.getLast().records(PLAIN));
+        history.put(PLAIN, appended);
+        corrupt(own, PLAIN, sharedCount + 1);
+
+        assertRefused(own, replicas.subList(0, 2), IncompleteException.Kind.PEER_MISSING);
+        recover(replicas.getLast(), replicas);
+        recoverAll();
     }
 
     private void assertRefused(

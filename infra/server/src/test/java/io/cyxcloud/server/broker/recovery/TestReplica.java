@@ -1,5 +1,6 @@
 package io.cyxcloud.server.broker.recovery;
 
+import io.cyxcloud.server.broker.CommitMarks;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,6 +21,7 @@ record TestReplica(Path root) {
         Files.createDirectories(root.resolve(LogPartition.CONTROLLER.toString()));
         Files.writeString(root.resolve("meta.properties"), "cluster.id=test\nnode.id=" + id);
         new ReplicaFiles(root).controller().enterEpoch(9);
+        CommitMarks.replace(root, Map.of());
         return new TestReplica(root);
     }
 
@@ -64,6 +66,15 @@ record TestReplica(Path root) {
         CheckpointTable.write(root.resolve(ReplicaFiles.SYNCED), ends);
         CheckpointTable.write(root.resolve(ReplicaFiles.COMMITTED), ends);
         Files.writeString(root.resolve(".kafka_cleanshutdown"), "{}");
+    }
+
+    /** Records that all of a partition's records are committed. */
+    void commit(LogPartition partition) throws IOException {
+        CommitMarks.replace(
+                root,
+                Map.of(
+                        partition.markKey(),
+                        records(partition).lastBatch().orElseThrow().nextOffset()));
     }
 
     List<Path> segments(LogPartition partition) throws IOException {

@@ -118,7 +118,9 @@ class RosterTest {
         List<String> problems = List.of("/a hangs");
         assertThat(TWO.diskFaults(1, problems)).containsExactly("disk m1-d1 at /a hangs");
         assertThat(withFirstDisk(DiskState.FAILED).diskFaults(2, List.of()))
-                .containsExactly("disk m1-d1 at /a is out of service");
+                .containsExactly(
+                        "disk m1-d1 at /a is out of service. If it is lost, mount an empty disk"
+                                + " there, or run 'cyxcloud machine remove --lost m1-d1'");
         assertThat(withFirstDisk(DiskState.RETIRED).diskFaults(1, problems)).isEmpty();
     }
 

@@ -148,7 +148,6 @@ class DiskSetTest {
         assertRejected("in use by another process", "new", "a");
         closeAll();
         Files.writeString(Files.createDirectory(root.resolve("photos")).resolve("cat.jpg"), "x");
-        Files.writeString(Files.createDirectory(root.resolve("dev")).resolve("dev.yaml"), "x");
         Files.createSymbolicLink(root.resolve("link"), root.resolve("a"));
         DiskLabel label = DiskLabel.read(root.resolve("a"));
         label.write(Files.createDirectory(root.resolve("copy")));
@@ -166,7 +165,6 @@ class DiskSetTest {
         assertRejected("is inside", "a", "a/new");
         assertRejected("contains 'cat.jpg'", "new", "photos");
         assertRejected("is not a directory", "photos/cat.jpg");
-        assertRejected("belongs to 'cyxcloud dev'", "dev");
         assertRejected("has data format 1", "a", "old");
     }
 
@@ -239,6 +237,18 @@ class DiskSetTest {
         machine.rounds(4);
         assertThat(machine.states())
                 .containsExactly("d1 ACTIVE", "d2 REPLACED", "d3 ACTIVE", "d4 ACTIVE");
+    }
+
+    @Test
+    void noDiskIsAddedWhileSeveralAreMissing() throws Exception {
+        start("a", "b", "c");
+        closeAll();
+        Files.createDirectory(root.resolve("new"));
+
+        Started machine = start("c", "new");
+        machine.rounds(4);
+        assertThat(machine.states()).containsExactly("d1 FAILED", "d2 FAILED", "d3 ACTIVE");
+        assertThat(machine.disks.problems()).singleElement().asString().contains("remove --lost");
     }
 
     @Test

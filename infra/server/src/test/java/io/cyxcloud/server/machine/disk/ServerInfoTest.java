@@ -27,6 +27,8 @@ class ServerInfoTest {
                         "::1",
                         "http://[::1]:9",
                         "http://h:8",
+                        "jdbc:postgresql:db",
+                        "prod.",
                         List.of("/a", "/b"));
 
         run.announce(server);

@@ -39,11 +39,39 @@ class WritePaceTest {
     }
 
     @Test
+    void aDiskWithALogReplicaHasALowerLimit() {
+        WritePace noisy = synced(9, 2);
+        noisy.onWritten(true, 40);
+        assertThat(synced(5, 200).isSlow(List.of(noisy), true)).isTrue();
+        assertThat(synced(9, 200).isSlow(List.of(synced(9, 8)), true)).isFalse();
+        assertThat(synced(9, 30).isSlow(List.of(synced(9, 0)), true)).isFalse();
+    }
+
+    @Test
+    void aSlowerDiskIsNotFoundLater() {
+        List<WritePace> others = List.of(synced(9, 8));
+        assertThat(synced(3, 1_200).isSlow(others, true)).isTrue();
+        assertThat(synced(2, 2_400).isSlow(others, true)).isTrue();
+        assertThat(synced(1, 3_900).isSlow(others, true)).isFalse();
+    }
+
+    @Test
+    void slowSyncsOfDifferentLengthsAddUp() {
+        WritePace queued = synced(1, 800);
+        queued.onWritten(true, 3_200);
+        assertThat(queued.isSlow(List.of(synced(9, 8)), true)).isTrue();
+
+        queued.onWritten(true, 8);
+        queued.onWritten(true, 3_200);
+        assertThat(queued.isSlow(List.of(synced(9, 8)), true)).isFalse();
+    }
+
+    @Test
     void aDiskIsSlowOnlyIfItStaysFarBehindAllOthers() {
-        assertThat(synced(5, 800).isSlow(List.of(synced(9, 8)))).isTrue();
-        assertThat(synced(4, 800).isSlow(List.of(synced(9, 8)))).isFalse();
-        assertThat(synced(9, 100).isSlow(List.of(synced(9, 1)))).isFalse();
-        assertThat(synced(9, 800).isSlow(List.of(synced(9, 8), synced(9, 90)))).isFalse();
-        assertThat(synced(9, 800).isSlow(List.of())).isFalse();
+        assertThat(synced(5, 800).isSlow(List.of(synced(9, 8)), false)).isTrue();
+        assertThat(synced(4, 800).isSlow(List.of(synced(9, 8)), false)).isFalse();
+        assertThat(synced(9, 100).isSlow(List.of(synced(9, 1)), false)).isFalse();
+        assertThat(synced(9, 800).isSlow(List.of(synced(9, 8), synced(9, 90)), false)).isFalse();
+        assertThat(synced(9, 800).isSlow(List.of(), false)).isFalse();
     }
 }

@@ -116,7 +116,7 @@ final class TestMachine implements AutoCloseable, Departures {
                         .load()
                         .server();
         service = PeerService.start(config, store(), files(), this, fatal::complete, clock);
-        run().announce(ServerInfo.ofThisProcess(identity, address, "", "", List.of()));
+        run().announce(ServerInfo.ofThisProcess(identity, address, "", "", "", "", List.of()));
         return this;
     }
 

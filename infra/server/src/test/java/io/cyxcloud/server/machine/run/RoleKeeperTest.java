@@ -1,14 +1,13 @@
 package io.cyxcloud.server.machine.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.server.roles.RoleKind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
@@ -52,6 +51,22 @@ class RoleKeeperTest {
     }
 
     @Test
+    void aStartThatHangsIsAbandonedAndStoppedIfItEverEnds() throws InterruptedException {
+        RoleKeeper impatient =
+                new RoleKeeper(
+                        "role", new RoleKeeper.Policy(1, Duration.ZERO, Duration.ofMillis(1)));
+        CompletableFuture<String> frozenDisk = new CompletableFuture<>();
+        impatient.want(wanted("a", frozenDisk::join));
+        assertThat(events.take()).isEqualTo("start a");
+
+        impatient.want(wanted("b", () -> "b"));
+        assertThat(events.take()).isEqualTo("start b");
+
+        frozenDisk.complete("thawed");
+        assertThat(events.take()).isEqualTo("stop a");
+    }
+
+    @Test
     void repeatedFailuresAreReportedOnce() throws InterruptedException {
         keeper.want(
                 wanted(
@@ -69,51 +84,17 @@ class RoleKeeperTest {
     void retriesBeyondItsLimitWhenAskedTo() throws Exception {
         CountDownLatch locked = new CountDownLatch(5);
         keeper.retryFor(Duration.ofDays(1));
-        keeper.start(() -> {
-            locked.countDown();
-            if (locked.getCount() > 0) {
-                throw new IOException("locked");
-            }
-            return () -> {};
-        });
-        assertThat(keeper.isRunning()).isTrue();
-    }
-
-    @Test
-    void aWaitingCallerGetsTheFailureAndCanStartAgain() throws Exception {
-        RoleKeeper directed = new RoleKeeper("role", RoleKeeper.Policy.DIRECTED);
-        IOException broken = new IOException("broken");
-        RoleKeeper.Wanted failing =
+        keeper.want(
                 wanted(
                         "a",
                         () -> {
-                            throw broken;
-                        });
-        assertThatThrownBy(() -> directed.start(failing.start())).isSameAs(broken);
-        directed.start(wanted("b", () -> "b").start());
-        assertThat(directed.isRunning()).isTrue();
-        assertThat(events).containsExactly("start a", "start b");
-    }
-
-    @Test
-    void anInterruptedCallerAbandonsTheStart() {
-        RoleSet roles = new RoleSet(RoleKeeper.Policy.DIRECTED);
-        RoleKeeper directed = roles.keeper(RoleKind.NODE, "n1");
-        Thread caller = Thread.currentThread();
-        RoleKeeper.Wanted hanging =
-                wanted(
-                        "a",
-                        () -> {
-                            try {
-                                caller.interrupt();
-                                return new LinkedBlockingQueue<>().take();
-                            } finally {
-                                events.add("abandoned a");
+                            locked.countDown();
+                            if (locked.getCount() > 0) {
+                                throw new IOException("locked");
                             }
-                        });
-        assertThatThrownBy(() -> directed.start(hanging.start()))
-                .isInstanceOf(InterruptedException.class);
-        roles.stop(RoleKind.NODE::equals, Duration.ofMinutes(1));
-        assertThat(events).containsExactly("start a", "abandoned a");
+                            return "a";
+                        }));
+        keeper.awaitSettled(Duration.ofMinutes(1));
+        assertThat(keeper.isRunning()).isTrue();
     }
 }

@@ -3,19 +3,28 @@ package io.cyxcloud.server.status.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
-import io.cyxcloud.events.query.ChunkCoding;
-import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.chunk.ShardState;
+import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.state.ChunkRow;
+import io.cyxcloud.events.state.ChunkShape;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.RecordCopy;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.placement.chunk.core.ChunkTally;
+import io.cyxcloud.placement.chunk.core.UnavailableNodes;
 import io.cyxcloud.server.status.StatusJson;
+import io.cyxcloud.server.status.StatusReport;
 import io.cyxcloud.server.status.core.HealthVerdict.State;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +34,8 @@ class ClusterStatusTest {
     private @Nullable LogRedundancy log = LogRedundancyTest.log("aaa", 2);
     private List<String> findings = List.of();
     private String fileSystem = "";
+    private int checkingDisk = -1;
+    private Function<Heartbeat, @Nullable Heartbeat> heartbeats = sent -> sent;
 
     @ParameterizedTest
     @CsvSource(
@@ -45,11 +56,32 @@ class ClusterStatusTest {
                     aabbcc | abc | 2 | 3 | 3 | 6 | of any 1 disk or any 1 host.
                     aabbcc | abc | 2 | 3 | 3 | 4 | of any 1 disk.
                     aabbcc | abc | 2 | 1 | 1 | 2 | of any 1 disk.
+                    abbcc  | abc | 2 | 1 | 1 | 2 | of any 1 disk or any 1 host.
                     """)
     void statesTheLeastThatShardsAndLogTolerate(
             String disks, String replicas, int minInSync, int k, int m, int shards, String text) {
         log = LogRedundancyTest.log(replicas, minInSync);
         assertThat(status(disks, k, m, shards).summary().getFirst()).contains(text);
+    }
+
+    @Test
+    void promisesNothingUntilTheDisksHaveConfirmedTheirShards() {
+        heartbeats = _ -> null;
+        ClusterStatus silent = fourDisks();
+        heartbeats = sent -> RecordCopy.with(sent, "scrubPermille", Heartbeat.UNCHECKED);
+        for (ClusterStatus status : List.of(silent, fourDisks())) {
+            assertThat(StatusReport.text(status))
+                    .startsWith("DEGRADED: 4 nodes have not confirmed their shards yet: m1-d1")
+                    .contains("What may fail is unknown", "Do not pull");
+        }
+    }
+
+    @Test
+    void diskUnderCheckCountsAsLostButDoesNotProveThatRedundancyIsGone() {
+        checkingDisk = 3;
+        assertThat(fourDisks().summary().getFirst()).contains("any 1 disk");
+        assertThat(status("aaaa", 2, 2, 3).summary().getFirst()).contains("unknown");
+        assertThat(status("aaaa", 2, 2, 1).summary().getFirst()).contains("cannot be read");
     }
 
     @Test
@@ -102,15 +134,29 @@ class ClusterStatusTest {
                             silent ? NodeHealth.SUSPECTED : NodeHealth.HEALTHY);
             nodes.add(
                     new NodeStatus(
-                            info, NodeSpaceTest.heartbeat(i, i < shards ? 10 : 0, 60, ""), 0));
+                            info,
+                            heartbeats.apply(
+                                    NodeSpaceTest.heartbeat(i, i < shards ? 10 : 0, 60, "")),
+                            0,
+                            i == checkingDisk));
         }
-        var coding = new ChunkCoding("STANDARD", RedundancyScheme.reedSolomon(k, m), List.of());
-        var count = new ChunkCount(coding, shards, shards - k, false, 1, 10L * k);
+        ChunkTally tally = new ChunkTally(nodes.stream().map(NodeStatus::info).toList());
+        var shape =
+                new ChunkShape("STANDARD", RedundancyScheme.reedSolomon(k, m), 1, 10 * k, 10, 0);
+        List<ShardHolder> holders =
+                IntStream.range(0, shards)
+                        .mapToObj(i ->
+                                new ShardHolder(
+                                        i, nodes.get(i).info().id(), true, ShardState.STORED))
+                        .toList();
+        tally.add(
+                new ChunkRow(shape, holders, k + m, false, null, false).withOverdue(true),
+                UnavailableNodes.NONE);
         return new ClusterStatus(
                 0,
                 new ClusterMap(1, nodes.stream().map(NodeStatus::info).toList()),
                 nodes,
-                RedundancySummary.of(List.of(count), 0),
+                RedundancySummary.of(tally.counts(), 0),
                 null,
                 null,
                 List.of(),

@@ -48,7 +48,8 @@ class DiskAdviceTest {
         var coding =
                 new ChunkCoding(
                         "STANDARD", RedundancyScheme.reedSolomon(1, parityShards), List.of());
-        var count = new ChunkCount(coding, availableCount, availableCount - 1, false, 1, 1);
+        var count =
+                new ChunkCount(coding, availableCount, availableCount - 1, false, 1, 1, List.of());
         return DiskAdvice.obstacle(
                 map, RedundancySummary.of(List.of(count), countAgeMs), log(replicaCount), NOW_MS);
     }

@@ -19,6 +19,7 @@ import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.RecordCopy;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
@@ -39,6 +40,17 @@ class StatusFoldsTest {
     private static final long LEASE_MS = 300_000;
 
     private final long seed = Seeds.next();
+
+    @Test
+    void damageIsReportedUntilACountIncludesIt() {
+        NodesFold fold = new NodesFold();
+        fold.apply(map(1, 1, NodeHealth.HEALTHY));
+        fold.apply(RecordCopy.with(heartbeat(0, 1), "scrubPermille", Heartbeat.SUSPECT), T);
+        assertThat(fold.nodes(0)).allMatch(NodeStatus::isCheckingShards);
+        fold.apply(heartbeat(0, 1), T + 1_000);
+        assertThat(fold.nodes(1_001)).allMatch(NodeStatus::isCheckingShards);
+        assertThat(fold.nodes(999)).noneMatch(NodeStatus::isCheckingShards);
+    }
 
     @Test
     void anAlertMakesAHealthyClusterDegradedAndACriticalOneMakesItUnavailable() {
@@ -260,7 +272,8 @@ class StatusFoldsTest {
                 survived,
                 false,
                 chunks,
-                chunks);
+                chunks,
+                List.of());
     }
 
     private static ClusterMap map(long epoch, int nodes, NodeHealth firstNodeHealth) {

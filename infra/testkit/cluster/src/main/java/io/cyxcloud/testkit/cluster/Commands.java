@@ -25,7 +25,7 @@ public final class Commands {
 
     /** Returns the exit code. */
     public static int run(StringWriter output, String... arguments) {
-        CommandLine line = CyxCloud.commandLine();
+        CommandLine line = CyxCloud.commandLineFor(arguments);
         line.setOut(new PrintWriter(output, true));
         line.setErr(new PrintWriter(output, true));
         return line.execute(arguments);

@@ -1,11 +1,13 @@
 package io.cyxcloud.testkit.cluster;
 
+import static java.util.Objects.requireNonNull;
+
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.machine.disk.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.testcontainers.DockerClientFactory;
@@ -15,8 +17,8 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * Runs {@code cyxcloud dev} in a container of the image named by {@code CYX_IMAGE}. It uses the
- * host network and a host directory that already contains the assigned ports.
+ * Runs {@code cyxcloud dev} in a container of the image named by {@code CYX_IMAGE}. It shares the
+ * network, the processes and the run directory with the host, so that commands find it.
  */
 final class DevContainer {
     private static final Logger LOG = LoggerFactory.getLogger(DevContainer.class);
@@ -36,18 +38,32 @@ final class DevContainer {
         return possible;
     }
 
-    static GenericContainer<?> start(Path directory, List<String> settings) throws IOException {
+    static GenericContainer<?> start(Path directory, int diskCount, ConfigLoader settings)
+            throws IOException {
         String image = System.getenv().getOrDefault("CYX_IMAGE", "cyxcloud");
-        String owner = Files.getAttribute(directory, "unix:uid").toString();
-        Stream<String> options = settings.stream().flatMap(one -> Stream.of("--set", one));
+        String owner =
+                Files.getAttribute(Files.createDirectories(directory), "unix:uid").toString();
+        Path config = Files.writeString(directory.resolve("settings.yaml"), settings.toYaml());
+        String run =
+                Files.createDirectories(
+                                Path.of(System.getProperty("java.io.tmpdir"), "cyxcloud-" + owner),
+                                RunDirectory.PRIVATE)
+                        .toString();
         GenericContainer<?> container =
                 new GenericContainer<>(DockerImageName.parse(image))
                         .withNetworkMode("host")
                         .withFileSystemBind(
                                 directory.toString(), directory.toString(), BindMode.READ_WRITE)
-                        .withCreateContainerCmdModifier(create -> create.withUser(owner))
+                        .withFileSystemBind(run, run, BindMode.READ_WRITE)
+                        .withEnv("RUNTIME_DIRECTORY", run)
+                        .withCreateContainerCmdModifier(create ->
+                                requireNonNull(create.withUser(owner).getHostConfig())
+                                        .withPidMode("host"))
                         .withCommand(
-                                Stream.concat(Stream.of("dev"), options).toArray(String[]::new))
+                                "dev",
+                                "--data=" + directory,
+                                "--disks=" + diskCount,
+                                "--config=" + config)
                         .waitingFor(
                                 Wait.forLogMessage(".*Ready.*", 1)
                                         .withStartupTimeout(START_TIMEOUT));

@@ -15,15 +15,15 @@ import software.amazon.awssdk.services.s3.S3AsyncClient;
  * after the last test. Constructors and test methods may declare these parameters:
  *
  * <ul>
- *   <li>{@link TestCluster}, which the test must not close;
+ *   <li>{@link MachineCluster} or {@link TestCluster}, which the test must not close;
  *   <li>{@link TestBucketClient}, a retrying client for a new, empty bucket;
  *   <li>{@link S3AsyncClient}, a client with the root credentials;
  *   <li>{@link FakeOtlpCollector}, which receives a trace of every request;
  *   <li>{@link FakeWebhook}, the notification target {@code hook}.
  * </ul>
  *
- * <p>Tests run one at a time, in any order. Each uses its own bucket and user names and leaves all
- * roles running. A test that damages a cluster starts its own and has the tag {@code faults}.
+ * <p>Tests run one at a time, in any order. Each uses its own bucket and user names and leaves the
+ * server running. A test that damages a cluster starts its own and has the tag {@code faults}.
  */
 public final class SharedCluster implements ParameterResolver {
     /** The Kafka topic of the notification target {@code log}. */
@@ -32,6 +32,7 @@ public final class SharedCluster implements ParameterResolver {
     private static final Set<Class<?>> TYPES =
             Set.of(
                     TestCluster.class,
+                    MachineCluster.class,
                     TestBucketClient.class,
                     S3AsyncClient.class,
                     FakeOtlpCollector.class,
@@ -59,9 +60,9 @@ public final class SharedCluster implements ParameterResolver {
                 SharedResources.get(context, FakeOtlpCollector.class, FakeOtlpCollector::new);
         FakeWebhook webhook = SharedResources.get(context, FakeWebhook.class, FakeWebhook::new);
         Path data = SharedResources.directory(context).resolve("data");
-        TestCluster cluster =
+        MachineCluster cluster =
                 SharedResources.get(
-                        context, TestCluster.class, () -> start(data, collector, webhook));
+                        context, MachineCluster.class, () -> start(data, collector, webhook));
         Class<?> type = parameter.getParameter().getType();
         if (type == TestBucketClient.class) {
             String name =
@@ -82,28 +83,17 @@ public final class SharedCluster implements ParameterResolver {
                 .orElseThrow();
     }
 
-    private static TestCluster start(Path data, FakeOtlpCollector collector, FakeWebhook webhook)
+    private static MachineCluster start(Path data, FakeOtlpCollector collector, FakeWebhook webhook)
             throws Exception {
-        TestCluster cluster =
-                TestCluster.start(
-                        data,
-                        "dev.console=true",
-                        "placement.lifecycleDay=1s",
-                        "gateway.storageClasses=GLACIER=COMPACT",
-                        "gateway.bucketLogEvery=1s",
-                        "traces.endpoint=" + collector.endpoint(),
-                        "traces.perMillion=1000000",
-                        "notifications.targets=hook="
-                                + webhook.url()
-                                + ",log=kafka:"
-                                + NOTIFICATION_TOPIC);
-        try {
-            cluster.awaitHealthy(cluster.nodeNames().size());
-            return cluster;
-        } catch (RuntimeException e) {
-            cluster.close();
-            throw e;
-        }
+        return MachineCluster.start(
+                data,
+                14, // for RS(10,4)
+                "placement.lifecycleDay=1s",
+                "gateway.storageClasses=GLACIER=COMPACT",
+                "gateway.bucketLogEvery=1s",
+                "traces.endpoint=" + collector.endpoint(),
+                "traces.perMillion=1000000",
+                "notifications.targets=hook=" + webhook.url() + ",log=kafka:" + NOTIFICATION_TOPIC);
     }
 
     private static <T extends AutoCloseable> T closeAfter(ExtensionContext context, T client) {

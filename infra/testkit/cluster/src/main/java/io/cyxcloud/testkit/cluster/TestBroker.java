@@ -7,7 +7,7 @@ import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.pki.CertificateAuthority;
-import io.cyxcloud.server.process.ChildProcess;
+import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -27,7 +27,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 public final class TestBroker implements AutoCloseable {
     private final Path directory;
     private final ConfigLoader settings;
-    private ChildProcess process;
+    private CommandProcess process;
 
     private TestBroker(Path directory, ConfigLoader settings) throws IOException {
         this.directory = directory;
@@ -79,7 +79,7 @@ public final class TestBroker implements AutoCloseable {
         return directory.resolve("pki");
     }
 
-    public ChildProcess process() {
+    public CommandProcess process() {
         return process;
     }
 
@@ -123,15 +123,9 @@ public final class TestBroker implements AutoCloseable {
                 .issueIfAbsent(new PeerIdentity(role, name), List.of());
     }
 
-    private ChildProcess launch() throws IOException {
+    private CommandProcess launch() throws IOException {
         ConfigLoader own = settings.copy().tls(issue(directory, PeerRole.BROKER, "broker"), "test");
-        Path file = Files.writeString(directory.resolve("broker.yaml"), own.toYaml());
-        return ChildProcess.start(
-                new ChildProcess.Spec(
-                        "broker",
-                        List.of("-Xmx400m", "-XX:TieredStopAtLevel=1"),
-                        List.of("broker", "--config", file.toString()),
-                        directory.resolve("broker.log"),
-                        directory.resolve("broker.pid")));
+        return CommandProcess.role(
+                directory, "broker", RoleKind.BROKER, own, CommandProcess.SHORT_LIVED);
     }
 }

@@ -30,7 +30,6 @@ public final class TestBucketClient implements AutoCloseable {
                     TestCluster.httpClient().readTimeout(Duration.ofSeconds(60)).build());
     private final S3AsyncClient s3;
     private final String bucket;
-    private final int port;
 
     /** Creates a client that does not retry, so the test sees every response. */
     public TestBucketClient(TestCluster cluster, String bucket) {
@@ -44,7 +43,6 @@ public final class TestBucketClient implements AutoCloseable {
     public TestBucketClient(
             URI endpoint, AwsCredentialsProvider credentials, String bucket, int attemptsMax) {
         this.bucket = bucket;
-        this.port = endpoint.getPort();
         this.s3 =
                 S3AsyncClient.builder()
                         .httpClient(http)
@@ -63,10 +61,6 @@ public final class TestBucketClient implements AutoCloseable {
 
     public S3AsyncClient client() {
         return s3;
-    }
-
-    public boolean isGatewayListening() {
-        return TestCluster.isListening(port);
     }
 
     public void createBucket() {

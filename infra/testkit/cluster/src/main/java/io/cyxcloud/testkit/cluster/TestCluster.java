@@ -1,26 +1,21 @@
 package io.cyxcloud.testkit.cluster;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import io.cyxcloud.cli.dev.DevCluster;
-import io.cyxcloud.cli.dev.DevPorts;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.server.pki.SecretsDirectory;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.testcontainers.containers.GenericContainer;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.http.nio.netty.NettyNioAsyncHttpClient;
@@ -29,13 +24,11 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /**
- * A complete cluster for tests, on free ports. A real broker runs in a child process; 14 storage
- * nodes, metadata, repair and a gateway run in this process. To restart it, {@link #close} it and
- * start another one in the same directory. With {@code -Pcontainers} the whole cluster runs in a
- * container, and tests that stop individual roles are skipped.
+ * A running cluster for tests, on free ports: normally a {@link MachineCluster}, otherwise {@link
+ * SeparateRoles}. To restart it, close it and start another one in the same directory.
  */
-public final class TestCluster implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(TestCluster.class);
+public abstract sealed class TestCluster implements Closeable
+        permits MachineCluster, SeparateRoles {
 
     /** After a kill, a single metadata process takes half a minute to publish membership again. */
     private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofSeconds(90);
@@ -47,94 +40,61 @@ public final class TestCluster implements AutoCloseable {
     private static final SdkEventLoopGroup CLIENT_LOOPS =
             SdkEventLoopGroup.builder().numberOfThreads(1).build();
 
-    private static final List<String> PORT_KEYS =
-            List.of("gateway.port", "broker.port", "broker.controllerPort", "placement.port");
-    private static final int NODE_PORT_COUNT = 20;
-
     private final Path directory;
-    private final DevCluster cluster;
-    private final @Nullable GenericContainer<?> container;
-    private final ClusterView view;
 
-    private TestCluster(
-            Path directory, DevCluster cluster, @Nullable GenericContainer<?> container) {
+    TestCluster(Path directory) {
         this.directory = directory;
-        this.cluster = cluster;
-        this.container = container;
-        this.view = new ClusterView(kafka());
     }
 
-    /** Starts a cluster and returns once it accepts writes. */
-    public static TestCluster start(Path directory, String... settings) throws Exception {
-        List<String> flags =
-                new ArrayList<>(
+    /** Returns the settings of all test clusters, overridden by KEY=VALUE pairs. */
+    static ConfigLoader settings(String... overrides) {
+        return new ConfigLoader()
+                .flags(
                         List.of(
-                                "dev.dataDir=" + directory,
-                                "gateway.port=0",
-                                "broker.port=0",
-                                "broker.controllerPort=0",
-                                "placement.port=0",
-                                "dev.nodePort=0",
-                                "console.port=0",
-                                "dev.console=false",
-                                // The broker does not live long enough for optimizing compilation
-                                // to pay off.
-                                "dev.javaFlags=-XX:TieredStopAtLevel=1",
-                                "dev.nodeCapacity=4GiB",
+                                "node.capacity=4GiB",
+                                "kafka.waitMax=3m",
                                 // Bodies stay where a test put them, unless it deletes from a pack.
                                 "ingest.packAfter=1d",
                                 // The only shards are those that a test writes.
                                 "log.checkpoints=false",
                                 "ingest.packEvery=2s",
-                                "ingest.bytesInFlightMax=64MiB"));
-        if (DevPorts.read(directory).isEmpty()) { // A restart uses the saved ports.
-            for (String key : PORT_KEYS) {
-                flags.add(key + "=" + TestPorts.next());
-            }
-            flags.add("dev.nodePort=" + TestPorts.next(NODE_PORT_COUNT));
-        }
-        flags.addAll(List.of(settings));
-        DevCluster cluster = DevCluster.prepare(new ConfigLoader().flags(flags), LOG::warn);
-        if (DevContainer.isEnabled()) {
-            cluster.close(); // The assigned ports are saved in the directory.
-            return new TestCluster(directory, cluster, DevContainer.start(directory, flags));
-        }
-        try {
-            cluster.start();
-            return new TestCluster(directory, cluster, null);
-        } catch (Exception e) {
-            cluster.close();
-            throw e;
-        }
+                                "ingest.bytesInFlightMax=64MiB"))
+                .flags(List.of(overrides));
     }
 
-    /**
-     * Returns the underlying cluster, for stopping and starting roles and finding their
-     * directories.
-     */
-    public DevCluster roles() {
-        assumeTrue(container == null, "roles in a container cannot be controlled");
-        return cluster;
-    }
-
-    /** Returns the cluster's data directory, which commands take as {@code --data}. */
+    /** Returns the directory with the cluster's log, state and shards. */
     public Path directory() {
         return directory;
     }
 
+    /** Returns the argument with which a command selects this cluster. */
+    public abstract String option();
+
+    /** Returns new settings with which a process of this role connects. */
+    public abstract ConfigLoader configuration(PeerRole role);
+
+    public abstract URI endpoint();
+
+    public abstract SecretsDirectory secrets();
+
+    public abstract List<String> nodeNames();
+
+    /** Returns the directory of a node's shards. */
+    public abstract Path nodeDirectory(String name);
+
     /** Returns the connection settings for the brokers, with the operator's permissions. */
     public KafkaAccess kafka() {
-        return BrokerLink.access(cluster.operatorConfig().load().kafka());
+        return BrokerLink.access(configuration(PeerRole.OPERATOR).load().kafka());
     }
 
-    public URI endpoint() {
-        return URI.create("http://127.0.0.1:" + cluster.ports().gateway());
+    public RootCredentials root() {
+        return RootCredentials.read(secrets().credentials());
     }
 
     public StaticCredentialsProvider credentials() {
+        RootCredentials root = root();
         return StaticCredentialsProvider.create(
-                AwsBasicCredentials.create(
-                        cluster.credentials().accessKey(), cluster.credentials().secret()));
+                AwsBasicCredentials.create(root.accessKey(), root.secret()));
     }
 
     /** Returns a path-style AWS SDK client on Netty. The caller must close it. */
@@ -167,34 +127,12 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Returns the node ids, such as dc1-n1. */
-    public List<String> nodeNames() {
-        return cluster.nodeNames();
-    }
-
-    /** Stops a node without waiting for the cluster to detect it. */
-    public void stopNode(String name) throws Exception {
-        roles().stop(name);
-    }
-
-    public void startNode(String name) throws Exception {
-        roles().start(name);
-    }
-
     /** Waits until the cluster map has exactly {@code count} healthy nodes. */
     public void awaitHealthy(int count) {
-        Awaitility.await("healthy nodes")
-                .atMost(MEMBERSHIP_TIMEOUT)
-                .until(() -> view.map().healthyCount() == count);
-    }
-
-    @Override
-    public void close() throws IOException {
-        view.close();
-        if (container == null) {
-            cluster.close();
-        } else {
-            container.stop();
+        try (ClusterView view = new ClusterView(kafka())) {
+            Awaitility.await("healthy nodes")
+                    .atMost(MEMBERSHIP_TIMEOUT)
+                    .until(() -> view.map().healthyCount() == count);
         }
     }
 }

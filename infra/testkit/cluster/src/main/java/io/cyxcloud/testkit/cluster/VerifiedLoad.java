@@ -8,6 +8,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -100,6 +101,8 @@ public final class VerifiedLoad implements AutoCloseable {
     private final AtomicInteger turn = new AtomicInteger();
     private final AtomicInteger failedCount = new AtomicInteger();
     private final AtomicLong slowestNs = new AtomicLong();
+    private final Random sampler;
+    private int verifiedCount;
     private volatile List<URI> endpoints;
     private volatile @Nullable Throwable violation;
     private volatile String lastError = "none";
@@ -109,6 +112,7 @@ public final class VerifiedLoad implements AutoCloseable {
     public VerifiedLoad(List<URI> endpoints, String bucket, long seed) {
         this.endpoints = List.copyOf(endpoints);
         this.bucket = bucket;
+        this.sampler = new Random(seed);
         for (Workload workload : Workload.values()) {
             for (int i = 0; i < workload.clientCount; i++) {
                 Client client =
@@ -200,7 +204,19 @@ public final class VerifiedLoad implements AutoCloseable {
 
     /** Checks the listing and the content against every write and delete acknowledged so far. */
     public void verifyAll() throws InterruptedException {
+        verify(Integer.MAX_VALUE);
+    }
+
+    /**
+     * Like {@link #verifyAll}, but reads only a sample of the objects that a check has read before.
+     */
+    public void verify(int sampleSize) throws InterruptedException {
         List<Stored> all = List.copyOf(acknowledged);
+        List<Stored> chosen = new ArrayList<>(all.subList(0, verifiedCount));
+        Collections.shuffle(chosen, sampler);
+        chosen.subList(Math.min(sampleSize, verifiedCount), verifiedCount).clear();
+        chosen.addAll(all.subList(verifiedCount, all.size()));
+        verifiedCount = all.size();
         List<String> gone = List.copyOf(deleted);
         retry(
                 "LIST",
@@ -220,9 +236,9 @@ public final class VerifiedLoad implements AutoCloseable {
                                 Thread.startVirtualThread(() ->
                                         checked(() -> {
                                             for (int i = next.getAndIncrement();
-                                                    i < all.size();
+                                                    i < chosen.size();
                                                     i = next.getAndIncrement()) {
-                                                read(all.get(i));
+                                                read(chosen.get(i));
                                             }
                                         })))
                         .toList();
@@ -230,7 +246,7 @@ public final class VerifiedLoad implements AutoCloseable {
             reader.join(); // bounded by the retries
         }
         requireNoViolation();
-        TestServer.report("read back " + all.size() + " acknowledged objects");
+        TestServer.report("read back %d of %d objects".formatted(chosen.size(), all.size()));
     }
 
     /** Lets the requests in flight finish, and sends no more. */

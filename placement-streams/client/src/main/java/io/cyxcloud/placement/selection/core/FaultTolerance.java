@@ -34,11 +34,7 @@ public record FaultTolerance(
      * those that are currently unavailable.
      */
     public static FaultTolerance of(ClusterMap map, StorageClass storageClass) {
-        return of(map, storageClass, storageClass.scheme().family().lossesSurvived());
-    }
-
-    /** Computes it for a chunk that survives the loss of only {@code losses} more shards. */
-    public static FaultTolerance of(ClusterMap map, StorageClass storageClass, int losses) {
+        int losses = storageClass.scheme().family().lossesSurvived();
         NodeTree tree = Placement.usableNodes(map, storageClass);
         SpreadLimits limits = Placement.limits(map, storageClass);
         String rejection = Placement.rejection(tree, storageClass, limits);

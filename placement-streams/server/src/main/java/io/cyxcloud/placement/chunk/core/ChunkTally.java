@@ -1,11 +1,19 @@
 package io.cyxcloud.placement.chunk.core;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
+import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.query.ChunkCoding;
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.ChunkShape;
+import io.cyxcloud.events.value.FailureDomain;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.placement.selection.core.FaultTolerance;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -25,13 +33,25 @@ public final class ChunkTally {
     private record CountKey(
             ChunkCoding coding, int availableCount, int lossesSurvived, boolean settling) {}
 
-    private record Sum(long chunks, long bytes) {
-        Sum plus(Sum other) {
-            return new Sum(chunks + other.chunks, bytes + other.bytes);
+    private static final List<FailureDomain> KINDS = List.of(FailureDomain.values());
+
+    private final Map<CountKey, ChunkCount> sums = new HashMap<>();
+
+    /** Each node's domain of each kind, as a number. */
+    private final Map<NodeId, int[]> domains = new HashMap<>();
+
+    /** Takes the nodes' locations. A shard on any other node does not help to survive a loss. */
+    public ChunkTally(List<NodeInfo> nodes) {
+        Map<String, Integer> numbers = new HashMap<>();
+        for (NodeInfo node : nodes) {
+            domains.put(
+                    node.id(),
+                    KINDS.stream()
+                            .mapToInt(kind ->
+                                    numbers.computeIfAbsent(kind.nameOf(node), _ -> numbers.size()))
+                            .toArray());
         }
     }
-
-    private final Map<CountKey, Sum> sums = new HashMap<>();
 
     /** Returns the coding under which a chunk is counted. */
     public static ChunkCoding coding(ChunkShape shape) {
@@ -57,23 +77,48 @@ public final class ChunkTally {
                                 : scheme.lossesSurvived(
                                         ChunkHealthEvaluator.availableShards(row, unavailable)),
                         !fullyRedundant && !(counts && !health.missing().isEmpty()));
-        sums.merge(key, new Sum(1, shape.lengthBytes()), Sum::plus);
+        sums.merge(
+                key,
+                new ChunkCount(
+                        key.coding(),
+                        key.availableCount(),
+                        key.lossesSurvived(),
+                        key.settling(),
+                        1,
+                        shape.lengthBytes(),
+                        domains.isEmpty() ? List.of() : domainsSurvived(row, unavailable, key)),
+                ChunkCount::plus);
+    }
+
+    /** Counts one copy of each shard, because any others are about to be deleted. */
+    private List<Integer> domainsSurvived(
+            ChunkRow row, UnavailableNodes unavailable, CountKey health) {
+        BitSet seen = new BitSet();
+        List<int[]> places = new ArrayList<>();
+        for (ShardHolder holder : row.holders()) {
+            int[] place = domains.get(holder.node());
+            if (place != null
+                    && holder.state() == ShardState.STORED
+                    && !unavailable.down().contains(holder.node())
+                    && !seen.get(holder.index())) {
+                seen.set(holder.index());
+                places.add(place);
+            }
+        }
+        int losses = health.lossesSurvived() - (health.availableCount() - places.size());
+        List<Integer> survived = new ArrayList<>();
+        for (int kind = 0; kind < KINDS.size(); kind++) {
+            Map<Integer, Integer> sizes = new HashMap<>();
+            for (int[] place : places) {
+                sizes.merge(place[kind], 1, Integer::sum);
+            }
+            survived.add(FaultTolerance.toleratedFailures(List.copyOf(sizes.values()), losses));
+        }
+        return survived;
     }
 
     /** Returns the counts by storage class, with the most available shards first. */
     public List<ChunkCount> counts() {
-        return sums.entrySet().stream()
-                .map(entry -> {
-                    CountKey key = entry.getKey();
-                    return new ChunkCount(
-                            key.coding(),
-                            key.availableCount(),
-                            key.lossesSurvived(),
-                            key.settling(),
-                            entry.getValue().chunks(),
-                            entry.getValue().bytes());
-                })
-                .sorted(ORDER)
-                .toList();
+        return sums.values().stream().sorted(ORDER).toList();
     }
 }

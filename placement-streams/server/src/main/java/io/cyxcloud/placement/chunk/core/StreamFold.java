@@ -130,6 +130,9 @@ public final class StreamFold {
                 event instanceof StreamReleased released
                         && released.erased()
                         && SystemBucket.owns(event.stream());
+        if (isFinal && row.isOwned() && isBeingDeleted(after)) {
+            return lateShardFound(after, 0, 0);
+        }
         return withNextDueTime(isFinal ? erased(after) : after, limits);
     }
 
@@ -481,7 +484,12 @@ public final class StreamFold {
     /** Returns the row with its next due time set. */
     static StreamRow withNextDueTime(StreamRow row, GarbageLimits limits) {
         if (row.phase() != StreamPhase.KEPT) {
-            return row;
+            // A rebuild may fold an abandonment before the references that preceded it. They
+            // suspend the deletion until they are released.
+            if (row.isOwned()) {
+                return row.withDue(0);
+            }
+            return row.dueMs() == 0 ? lateShardFound(row, 0, retainedUntilMs(row, limits)) : row;
         }
         long dueMs;
         if (row.isOwned()) {

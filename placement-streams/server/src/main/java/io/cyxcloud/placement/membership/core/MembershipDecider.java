@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * admin commands. Owned by the membership task's thread. The caller supplies the time.
  *
  * <p>The cluster map is a fold of the returned events. Heartbeat times are not part of the map.
- * They are lost on restart, and every node then gets a full timeout.
+ * They are lost with the process, and every node then gets a full timeout.
  *
  * <p>A node's silence is measured from its last heartbeat. If <em>all</em> nodes were silent or
  * this process was paused, the problem is probably local, so the timeouts of all nodes restart. If
@@ -44,17 +44,12 @@ import org.jspecify.annotations.Nullable;
  * period.
  *
  * <p>On an overloaded host the timeouts would restart for ever. Silence is therefore also measured
- * in listening time, which advances only when a heartbeat arrives, and never restarts (D431).
+ * by a {@link ListeningClock}.
  *
  * <p>A silent node in maintenance stays suspected and fails only when its maintenance window ends.
  * A replaced node is removed once it is offline and silent.
  */
 public final class MembershipDecider {
-    /** The most listening time that one gap between heartbeats adds. */
-    private static final long LISTENING_STEP_MS_MAX = 5_000;
-
-    /** Extends the timeouts in listening time, so that two gaps alone count against no node. */
-    private static final long LISTENING_GRACE_MS = 2 * LISTENING_STEP_MS_MAX;
 
     private final MembershipLimits limits;
     private final AdminCommandDecider adminCommands;
@@ -64,9 +59,8 @@ public final class MembershipDecider {
     private final Map<NodeId, Long> lastHeartbeatMs = new HashMap<>();
     private final Map<NodeId, Heartbeat> latestHeartbeats = new HashMap<>();
     private final Map<NodeId, Long> failureDeferredMs = new HashMap<>();
-    private final Map<NodeId, Long> heardAtListeningMs = new HashMap<>();
+    private final ListeningClock listening;
     private ClusterMap map;
-    private long listeningMs;
     private long silenceFloorMs = Long.MIN_VALUE;
     private long lastAnyHeartbeatMs = Long.MIN_VALUE;
     private long tickMs = Long.MIN_VALUE;
@@ -79,6 +73,17 @@ public final class MembershipDecider {
      *     draining nodes
      */
     public MembershipDecider(ClusterMap map, MembershipLimits limits, int chunkPartitionCount) {
+        this(map, limits, chunkPartitionCount, new ListeningClock());
+    }
+
+    /** Resumes with the silence that earlier deciders of this process have observed. */
+    public MembershipDecider(
+            ClusterMap map,
+            MembershipLimits limits,
+            int chunkPartitionCount,
+            ListeningClock listening) {
+        listening.resume(map.epoch());
+        this.listening = listening;
         this.map = map;
         this.limits = limits;
         this.adminCommands = new AdminCommandDecider(new NodeRemovalCheck(limits.classes()));
@@ -109,10 +114,9 @@ public final class MembershipDecider {
                 || nowMs - lastAnyHeartbeatMs >= limits.quietMs()) {
             silenceFloorMs = nowMs;
         }
-        if (lastAnyHeartbeatMs != Long.MIN_VALUE) {
-            listeningMs += Math.clamp(nowMs - lastAnyHeartbeatMs, 0, LISTENING_STEP_MS_MAX);
-        }
-        heardAtListeningMs.put(heartbeat.node(), listeningMs);
+        listening.onHeartbeat(
+                heartbeat.node(),
+                lastAnyHeartbeatMs == Long.MIN_VALUE ? 0 : nowMs - lastAnyHeartbeatMs);
         lastAnyHeartbeatMs = nowMs;
         lastHeartbeatMs.put(heartbeat.node(), nowMs);
         latestHeartbeats.put(heartbeat.node(), heartbeat);
@@ -351,8 +355,7 @@ public final class MembershipDecider {
     }
 
     private long silentMs(NodeId id, long nowMs) {
-        long unheardMs = listeningMs - heardAtListeningMs.getOrDefault(id, 0L);
-        return Math.max(nowMs - silenceStartMs(id), unheardMs - LISTENING_GRACE_MS);
+        return Math.max(nowMs - silenceStartMs(id), listening.silentMs(id));
     }
 
     private long silenceStartMs(NodeId id) {
@@ -362,6 +365,7 @@ public final class MembershipDecider {
     private List<NodeEvent> fold(List<NodeEvent> events) {
         for (NodeEvent event : events) {
             map = NodeFold.apply(map, event);
+            listening.onOwnChange(map.epoch());
             if (event instanceof NodeRemoved || event instanceof NodeFailed) {
                 slow.remove(event.node());
                 unreachable.remove(event.node());

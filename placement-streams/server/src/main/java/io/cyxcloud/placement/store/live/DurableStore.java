@@ -92,9 +92,9 @@ final class DurableStore {
         return store;
     }
 
-    /** Returns whether the store is damaged, and belongs to a task of the calling thread. */
-    boolean mustBeClosedByCaller() {
-        return store.rows().isDamaged() && opener.equals(Thread.currentThread());
+    /** Returns whether the store belongs to a task of the calling thread. */
+    boolean isOpenedByCaller() {
+        return opener.equals(Thread.currentThread());
     }
 
     Compaction lastCompaction() {

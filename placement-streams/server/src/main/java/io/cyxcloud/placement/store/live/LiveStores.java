@@ -19,7 +19,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.streams.errors.LockException;
+import org.apache.kafka.streams.processor.StateStoreContext;
 import org.apache.kafka.streams.processor.TaskId;
+import org.apache.kafka.streams.processor.internals.InternalProcessorContext;
+import org.apache.kafka.streams.processor.internals.Task;
 import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,7 +80,7 @@ public final class LiveStores implements AutoCloseable {
 
     /** Returns the supplier of a store for the topology. */
     public KeyValueBytesStoreSupplier supplier(String store) {
-        return new TaskStore.Supplier(store, task -> open(store, task.taskId()));
+        return new TaskStore.Supplier(store, task -> open(store, task.taskId(), isStandby(task)));
     }
 
     /**
@@ -128,15 +131,18 @@ public final class LiveStores implements AutoCloseable {
     /**
      * Renews the time for which the calling stream thread may wait for stores.
      *
-     * @throws IllegalStateException if a query has found one of the thread's stores damaged. Kafka
-     *     Streams then closes the store, which discards it
+     * @throws IllegalStateException if one of the thread's stores is damaged, or could not be
+     *     restored. Kafka Streams then closes it, which discards a damaged one
      */
     public void onPoll() {
         WAITED_NS.get()[0] = 0;
         for (StoreSlot slot : slots.values()) {
             DurableStore open = slot.current();
-            if (open != null && open.mustBeClosedByCaller()) {
-                throw new IllegalStateException("the store " + slot + " is damaged");
+            if (open != null && open.isOpenedByCaller()) {
+                open.store().requireComplete();
+                if (open.store().rows().isDamaged()) {
+                    throw new IllegalStateException("the store " + slot + " is damaged");
+                }
             }
         }
     }
@@ -192,17 +198,19 @@ public final class LiveStores implements AutoCloseable {
     }
 
     /**
-     * Opens a task's store.
+     * Opens a task's store. A standby does not wait for it, because a failover assigns new standbys
+     * together with the partitions for which requests are waiting.
      *
      * @throws LockException if it is not ready, which makes Kafka Streams try the task again later
      */
-    TaskStore.Lease open(String store, TaskId task) {
+    TaskStore.Lease open(String store, TaskId task, boolean isStandby) {
         StoreSlot slot = slot(store, task.partition());
         long[] waitedNs = WAITED_NS.get();
         long startNs = System.nanoTime();
+        Duration timeout = isStandby ? Duration.ZERO : WAIT_PER_POLL_MAX.minusNanos(waitedNs[0]);
         try {
             OpenStore opened =
-                    slot.tryOpen(task.toString(), WAIT_PER_POLL_MAX.minusNanos(waitedNs[0]))
+                    slot.tryOpen(task.toString(), timeout)
                             .orElseThrow(
                                     () -> new LockException("the store " + slot + " is not ready"));
             return new TaskStore.Lease(opened, slot::close);
@@ -225,6 +233,11 @@ public final class LiveStores implements AutoCloseable {
                                         settings.stateDir().resolve(settings.applicationId()),
                                         changelog),
                                 context));
+    }
+
+    private static boolean isStandby(StateStoreContext task) {
+        return task instanceof InternalProcessorContext<?, ?> internal
+                && internal.taskType() == Task.TaskType.STANDBY;
     }
 
     private void findSlots() throws IOException {

@@ -37,6 +37,7 @@ final class OpenStore {
     private volatile long writeCount;
 
     private volatile long growthBytes;
+    private volatile @Nullable RuntimeException failure;
 
     // guarded by this
     private ChangelogPosition position;
@@ -93,7 +94,7 @@ final class OpenStore {
 
     /** Returns the offset at which a consumer must continue to restore this store. */
     synchronized long beginRestore() {
-        requireCommitted();
+        restoring(this::requireCommitted);
         fetchedRecordsEnd = position.next();
         fetchedEnd = position.next();
         return position.next();
@@ -110,6 +111,32 @@ final class OpenStore {
         fetchedRecordsEnd = Math.max(fetchedRecordsEnd, lastRecord + 1);
         fetchedEnd = end;
         skipEmptyOffsets();
+    }
+
+    /** Runs a step of a restore, unless one has failed. See {@link #fail}. */
+    void restoring(Runnable step) {
+        try {
+            if (failure == null) {
+                step.run();
+            }
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+    }
+
+    /**
+     * Makes the store unusable, so that its stream thread fails. An exception must not reach the
+     * state updater of Kafka Streams 4.2: that can die, and leave all of its tasks locked.
+     */
+    void fail(RuntimeException cause) {
+        failure = cause;
+    }
+
+    /** Throws if a restore has failed. */
+    void requireComplete() {
+        if (failure != null) {
+            throw new IllegalStateException("the store could not be restored", failure);
+        }
     }
 
     /** Applies committed changelog records, which must follow the position. */

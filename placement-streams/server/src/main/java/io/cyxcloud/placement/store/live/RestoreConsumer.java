@@ -8,11 +8,14 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.InvalidOffsetException;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
@@ -71,6 +74,12 @@ public final class RestoreConsumer extends KafkaConsumer<byte[], byte[]> {
             if (!failed.isEmpty()) {
                 throw new OffsetOutOfRangeException(e.getMessage(), failed);
             }
+            return ConsumerRecords.empty();
+        } catch (InvalidOffsetException | InterruptException e) {
+            throw e;
+        } catch (KafkaException e) {
+            restoring.values().forEach(store -> store.fail(e));
+            pause(assignment());
             return ConsumerRecords.empty();
         }
         fetched.nextOffsets()

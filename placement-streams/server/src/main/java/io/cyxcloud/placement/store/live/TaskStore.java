@@ -68,7 +68,9 @@ public final class TaskStore implements BytesStore {
     public void init(StateStoreContext context, StateStore root) {
         Lease opened = opener.apply(context);
         lease = opened;
-        RecordBatchingStateRestoreCallback restore = opened.store()::restore;
+        OpenStore store = opened.store();
+        RecordBatchingStateRestoreCallback restore =
+                records -> store.restoring(() -> store.restore(records));
         context.register(root, restore);
     }
 
@@ -142,6 +144,7 @@ public final class TaskStore implements BytesStore {
         if (current == null) {
             throw new InvalidStateStoreException("the store " + name + " is closed");
         }
+        current.store().requireComplete();
         return current.store();
     }
 }

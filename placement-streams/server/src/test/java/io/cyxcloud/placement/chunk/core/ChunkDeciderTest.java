@@ -8,11 +8,15 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.chunk.StreamEvent;
+import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
+import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.chunk.core.ChunkState.Chunk;
@@ -23,12 +27,16 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@link ChunkDecider} and {@link GarbageDecider} together, on a stream of one chunk. */
 class ChunkDeciderTest {
     private static final long NOW_MS = 1_000_000_000;
     private static final GarbageLimits LIMITS = GarbageLimits.of(10_000, 60_000);
     private static final StreamId STREAM = new StreamId(Given.id(1));
+    private static final StreamId SYSTEM_STREAM =
+            new StreamId(UUID.fromString("ffffc700-0000-8000-0000-000000000001"));
     private static final ShardId SHARD = new ShardId(new ChunkId(STREAM, 0), 0);
     private static final NodeId NODE = StreamWrites.NODES.getFirst();
 
@@ -73,7 +81,7 @@ class ChunkDeciderTest {
 
     @Test
     void anUnplacedSystemStreamIsKeptUntilItIsAbandoned() {
-        var stream = new StreamId(UUID.fromString("ffffc700-0000-8000-0000-000000000001"));
+        StreamId stream = SYSTEM_STREAM;
         state.apply(decider.decide(state, StreamWrites.stored(stream, 0, 0), NOW_MS));
 
         assertThat(sweep(stream, NOW_MS, true)).isEmpty();
@@ -82,6 +90,27 @@ class ChunkDeciderTest {
 
         state.apply(decider.decide(state, new StreamAbandoned(stream, NOW_MS)));
         assertThat(sweep(stream, 2 * NOW_MS, true)).containsExactly(NODE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReferenceAfterAnAbandonmentSuspendsTheDeletionUntilItsRelease(boolean isSystemFile) {
+        StreamId stream = isSystemFile ? SYSTEM_STREAM : STREAM;
+        var owner = new OwnerId(Given.id(2));
+        state.apply(decider.decide(state, StreamWrites.placed(stream, NOW_MS, NOW_MS + 5_000)));
+        state.apply(decider.decide(state, new StreamAbandoned(stream, NOW_MS)));
+
+        fold(new StreamReferenced(stream, owner, 1, 0, 1, NOW_MS, null, null));
+        assertThat(sweep(stream, NOW_MS, true)).isEmpty();
+        fold(new StreamReleased(stream, owner, 0, 2, NOW_MS, isSystemFile, 0, null));
+
+        long dueMs = requireNonNull(state.stream).dueMs();
+        if (isSystemFile) {
+            assertThat(dueMs).isBetween(1L, NOW_MS);
+        } else {
+            assertThat(dueMs).isGreaterThanOrEqualTo(NOW_MS + LIMITS.horizonMs());
+        }
+        assertThat(sweep(stream, dueMs, true)).isEqualTo(StreamWrites.NODES);
     }
 
     @Test
@@ -115,6 +144,10 @@ class ChunkDeciderTest {
         assertThat(recent.deletions()).extracting(ShardHolder::node).containsExactly(NODE);
         assertThat(old.deletions()).isEmpty();
         assertThat(old.row()).isNotNull().isEqualTo(recent.row());
+    }
+
+    private void fold(StreamEvent.ForStream event) {
+        state.stream = StreamFold.apply(requireNonNull(state.stream), event, LIMITS);
     }
 
     /** Decides the stream at a watermark, and returns the nodes that must delete a shard. */

@@ -7,13 +7,18 @@ import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.ChunkShape;
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ChunkTallyTest {
@@ -24,8 +29,29 @@ class ChunkTallyTest {
     private final long seed = Seeds.next();
 
     @Test
+    void theWorstPlacedChunkDecidesWhatMayFail() {
+        String hosts = "aabbcca";
+        ChunkTally tally =
+                new ChunkTally(
+                        IntStream.range(0, hosts.length())
+                                .mapToObj(i ->
+                                        new NodeInfo(
+                                                node(i),
+                                                new NodeLocation(
+                                                        "dc", "r", hosts.substring(i, i + 1), ""),
+                                                new NodeEndpoint("h", 1),
+                                                1,
+                                                NodeHealth.HEALTHY))
+                                .toList());
+        assertThat(addWithLastShardOn(tally, 5)).containsExactly(0, 0, 1, 2);
+        assertThat(addWithLastShardOn(tally, 6)).as("crowded host").containsExactly(0, 0, 0, 2);
+        assertThat(addWithLastShardOn(tally, 7)).as("unknown node").containsExactly(0, 0, 0, 1);
+        assertThat(addWithLastShardOn(tally, 5)).containsExactly(0, 0, 0, 1);
+    }
+
+    @Test
     void countsChunksByAvailableShards() {
-        ChunkTally tally = new ChunkTally();
+        ChunkTally tally = new ChunkTally(List.of());
         tally.add(row(6, QUORUM, 6), UnavailableNodes.NONE);
         tally.add(row(6, QUORUM, 6), UnavailableNodes.NONE);
         tally.add(row(5, QUORUM, 6), UnavailableNodes.NONE);
@@ -41,7 +67,7 @@ class ChunkTallyTest {
 
     @Test
     void inFlightShardsAreNotMissing() {
-        ChunkTally tally = new ChunkTally();
+        ChunkTally tally = new ChunkTally(List.of());
         tally.add(row(5, QUORUM, 5), UnavailableNodes.NONE); // no event for the sixth shard yet
         tally.add(row(2, 2, 2), UnavailableNodes.NONE); // before the quorum
         assertThat(tally.counts()).containsExactly(count(5, 1, true, 1), count(2, -1, true, 1));
@@ -49,21 +75,21 @@ class ChunkTallyTest {
 
     @Test
     void unreportedShardsOfOverdueChunkAreMissing() {
-        ChunkTally tally = new ChunkTally();
+        ChunkTally tally = new ChunkTally(List.of());
         tally.add(row(5, QUORUM, 5).withOverdue(true), UnavailableNodes.NONE);
         assertThat(tally.counts()).containsExactly(count(5, 1, false, 1));
     }
 
     @Test
     void shardsOfNodesThatAreDownDoNotCount() {
-        ChunkTally tally = new ChunkTally();
+        ChunkTally tally = new ChunkTally(List.of());
         tally.add(row(6, QUORUM, 6), UnavailableNodes.down(Set.of(node(0), node(5))));
         assertThat(tally.counts()).containsExactly(count(4, 0, false, 1));
     }
 
     @Test
     void ignoresUnplacedAndReleasedChunks() {
-        ChunkTally tally = new ChunkTally();
+        ChunkTally tally = new ChunkTally(List.of());
         tally.add(ChunkRow.EMPTY, UnavailableNodes.NONE);
         tally.add(new ChunkRow(SHAPE, List.of(), 6, true, null, false), UnavailableNodes.NONE);
         assertThat(tally.counts()).isEmpty();
@@ -73,7 +99,7 @@ class ChunkTallyTest {
     @Test
     void everyChunkIsCountedOnce() {
         Random random = new Random(seed);
-        ChunkTally tally = new ChunkTally();
+        ChunkTally tally = new ChunkTally(List.of());
         int chunks = 5_000;
         for (int i = 0; i < chunks; i++) {
             int reported = random.nextInt(7);
@@ -108,12 +134,25 @@ class ChunkTallyTest {
         return new ChunkRow(SHAPE, holders, storedMax, false, null, false);
     }
 
+    private static List<Integer> addWithLastShardOn(ChunkTally tally, int node) {
+        List<ShardHolder> holders = new ArrayList<>(row(5, QUORUM, 5).holders());
+        holders.add(new ShardHolder(5, node(node), true, ShardState.STORED));
+        tally.add(new ChunkRow(SHAPE, holders, 6, false, null, false), UnavailableNodes.NONE);
+        return tally.counts().getFirst().domainsSurvived();
+    }
+
     private static NodeId node(int number) {
         return new NodeId("n" + number);
     }
 
     private static ChunkCount count(int available, int survived, boolean settling, long chunks) {
         return new ChunkCount(
-                ChunkTally.coding(SHAPE), available, survived, settling, chunks, 1_000 * chunks);
+                ChunkTally.coding(SHAPE),
+                available,
+                survived,
+                settling,
+                chunks,
+                1_000 * chunks,
+                List.of());
     }
 }

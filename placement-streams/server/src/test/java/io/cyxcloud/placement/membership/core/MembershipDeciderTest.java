@@ -209,6 +209,28 @@ class MembershipDeciderTest {
     }
 
     @Test
+    void aDeadNodeFailsAlthoughTheTaskIsRecreatedRepeatedly() {
+        var _ = run(3_000, _ -> true);
+        ListeningClock listening = new ListeningClock();
+        List<NodeEvent> events = new ArrayList<>();
+        for (int task = 0; task < 8; task++) {
+            membership =
+                    new MembershipDecider(membership.map(), MembershipLimits.DEFAULT, 1, listening);
+            nowMs += 10_000;
+            events.addAll(run(3_000, i -> i != 3));
+        }
+        assertThat(nodes(events, NodeSuspected.class)).containsExactly(id(3));
+        assertThat(nodes(events, NodeFailed.class)).containsExactly(id(3));
+
+        // The node returns while another instance has the task.
+        membership = new MembershipDecider(membership.map(), MembershipLimits.DEFAULT, 1);
+        var _ = run(3_000, _ -> true);
+        membership =
+                new MembershipDecider(membership.map(), MembershipLimits.DEFAULT, 1, listening);
+        assertThat(run(3_000, _ -> true)).isEmpty();
+    }
+
+    @Test
     void restartResetsAllTimeouts() {
         var _ = run(3_000, _ -> true);
         membership = new MembershipDecider(membership.map(), MembershipLimits.DEFAULT, 1);

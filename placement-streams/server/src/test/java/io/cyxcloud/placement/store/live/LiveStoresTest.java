@@ -30,6 +30,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.errors.LockException;
+import org.apache.kafka.streams.processor.TaskId;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -115,6 +117,20 @@ class LiveStoresTest {
             assertThat(rows()).as("step %d", step).isEqualTo(changelog.rows());
         }
         assertThat(losses).isEmpty();
+    }
+
+    @Test
+    void aStandbyLeavesItsThreadToTheOtherTasksUntilItsStoreIsPrepared() {
+        slot.close(store);
+        TaskId task = new TaskId(0, 0);
+        assertThatThrownBy(() -> stores.open("rows", task, true)).isInstanceOf(LockException.class);
+        store =
+                Awaitility.await()
+                        .atMost(TIMEOUT)
+                        .pollInSameThread()
+                        .ignoreException(LockException.class)
+                        .until(() -> stores.open("rows", task, true), _ -> true)
+                        .store();
     }
 
     @Test
@@ -286,6 +302,25 @@ class LiveStoresTest {
         slot.close(store);
         open();
         assertThat(rows()).isEqualTo(Map.of("a", "intact value"));
+    }
+
+    @Test
+    void aFailedRestoreFailsTheStreamThreadInsteadOfTheStateUpdater() throws Exception {
+        write("a", "1");
+        var cause = new IllegalStateException("a failure that the test injects");
+
+        store.restoring(() -> {
+            throw cause;
+        });
+        store.restoring(() -> {
+            throw new AssertionError("the restore continued after a gap");
+        });
+
+        assertThatThrownBy(stores::onPoll).hasCause(cause);
+        slot.close(store);
+        open();
+        stores.onPoll();
+        assertThat(rows()).isEqualTo(Map.of("a", "1"));
     }
 
     @Test

@@ -26,6 +26,11 @@ public final class DamageSigns {
         }
     }
 
+    /** Returns whether there is a sign that has not been taken. */
+    public boolean isPresent() {
+        return isSuspect.get();
+    }
+
     /** Returns whether there has been a sign since the last call. */
     public boolean take() {
         return isSuspect.getAndSet(false);

@@ -48,6 +48,25 @@ public record PartitionCopy(long start, long end, long durableEnd, List<Run> run
         return next >= to;
     }
 
+    /** Returns whether another copy has a later leader's records in place of this offset. */
+    public boolean isOverwrittenAt(long offset, PartitionCopy other) {
+        int epoch = runAt(offset).map(Run::epoch).orElse(Run.UNKNOWN_EPOCH);
+        return epoch != Run.UNKNOWN_EPOCH
+                && other.runs.stream()
+                        .anyMatch(run -> run.epoch() > epoch && run.first() <= offset);
+    }
+
+    /** Returns the copy without the records from an offset on. */
+    PartitionCopy before(long offset) {
+        List<Run> kept =
+                runs.stream()
+                        .filter(run -> run.first() < offset)
+                        .map(run -> new Run(run.first(), Math.min(run.end(), offset), run.epoch()))
+                        .toList();
+        return new PartitionCopy(
+                start, kept.isEmpty() ? start : kept.getLast().end(), durableEnd, kept);
+    }
+
     /** Returns whether both can be parts of one log, in which epochs never decrease. */
     boolean agreesWith(PartitionCopy other) {
         return !hasLaterEpochEarlier(other) && !other.hasLaterEpochEarlier(this);

@@ -10,9 +10,10 @@ import java.util.stream.IntStream;
  * The content that a replica's partition should have, and the source of each range.
  *
  * <p>A plan only fills gaps and extends the replica's own history. It never chooses between
- * diverging histories, which is left to Kafka's leader epochs. Records that it adds may be
- * uncommitted, as if a fetch had arrived just before the crash. See Alagappan et al.,
- * "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018.
+ * diverging histories, which is left to Kafka's leader epochs, but drops a damaged tail that no
+ * other replica has received. Records that it adds may be uncommitted, as if a fetch had arrived
+ * just before the crash. See Alagappan et al., "Protocol-Aware Recovery for Consensus-Based
+ * Storage", FAST 2018.
  *
  * @param start the first offset from which all records up to {@code end} are available
  * @param end exclusive
@@ -39,6 +40,33 @@ public record RepairPlan(long start, long end, List<Piece> pieces, boolean hasLo
      * @param prefersOwn false takes records from the others wherever they have them
      */
     public static RepairPlan of(List<PartitionCopy> copies, long wantedStart, boolean prefersOwn) {
+        RepairPlan plan = extending(copies, wantedStart, prefersOwn);
+        if (plan.start <= wantedStart || !isOutvoted(copies)) {
+            return plan;
+        }
+        // Records that only their leader has are uncommitted, so damage among them loses nothing.
+        List<PartitionCopy> trimmed = new ArrayList<>(copies);
+        long neededEnd = copies.get(OWN).durableEnd();
+        for (int i = 0; i < copies.size(); i++) {
+            List<PartitionCopy> others = new ArrayList<>(copies);
+            PartitionCopy copy = others.remove(i);
+            long shared = others.stream().mapToLong(copy::commonEnd).reduce(wantedStart, Math::max);
+            if (!copy.covers(shared, copy.end())) {
+                trimmed.set(i, copy.before(shared));
+                neededEnd = Math.max(neededEnd, copy.durableEnd());
+            }
+        }
+        RepairPlan shorter = extending(trimmed, wantedStart, prefersOwn);
+        return shorter.start < plan.start && shorter.end >= neededEnd ? shorter : plan;
+    }
+
+    /** Of three replicas, any two have every committed record. */
+    private static boolean isOutvoted(List<PartitionCopy> copies) {
+        return copies.stream().skip(1).filter(copy -> !copy.hasLostTail()).count() >= 2;
+    }
+
+    private static RepairPlan extending(
+            List<PartitionCopy> copies, long wantedStart, boolean prefersOwn) {
         PartitionCopy own = copies.get(OWN);
         PartitionCopy longest = own;
         for (PartitionCopy copy : copies) {
@@ -75,11 +103,9 @@ public record RepairPlan(long start, long end, List<Piece> pieces, boolean hasLo
             backwards.add(piece.get());
             start = first;
         }
-        // Of three replicas, any two have every committed record.
-        boolean isOutvoted =
-                copies.stream().skip(1).filter(copy -> !copy.hasLostTail()).count() >= 2;
+
         return new RepairPlan(
-                start, end, backwards.reversed(), end < own.durableEnd() && !isOutvoted);
+                start, end, backwards.reversed(), end < own.durableEnd() && !isOutvoted(copies));
     }
 
     /** Returns the offset up to which each copy is proven to have the history of the longest. */

@@ -1,10 +1,12 @@
 package io.cyxcloud.server.machine.peer.core;
 
 import io.cyxcloud.server.machine.peer.core.LinkReport.Vote;
+import io.cyxcloud.server.machine.peer.core.LinkReport.WriteShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -22,7 +24,7 @@ public final class Connectivity {
     public static final long TICK_MS = 500;
 
     /** The number of datagrams per tick and link. */
-    public static final int BURST_SIZE = 8;
+    public static final int BURST_SIZE = 16;
 
     private static final int REPORT_AGE_TICKS_MAX = 8;
 
@@ -59,6 +61,7 @@ public final class Connectivity {
     private final Map<Integer, LinkHistory> links = new TreeMap<>();
     private final Map<Integer, Relayed> reports = new TreeMap<>();
     private Vote vote = Vote.NONE;
+    private WriteShare share = WriteShare.UNKNOWN;
     private Position position = Position.NO_MAJORITY;
     private long positionTicks;
     private long majorityTicks;
@@ -92,9 +95,15 @@ public final class Connectivity {
         link(from).ifPresent(link -> link.onDatagram(sequence));
     }
 
+    /** Records a test of another machine's ports, with the one that failed, if any. */
+    public void onPortsTested(int peer, OptionalInt failed) {
+        link(peer).ifPresent(link -> link.onPortsTested(failed));
+    }
+
     /** Advances the time and decides, given the numbers of the other members. */
-    public void tick(Set<Integer> peers, Vote ownVote) {
+    public void tick(Set<Integer> peers, Vote ownVote, WriteShare ownShare) {
         vote = ownVote;
+        share = ownShare;
         links.keySet().retainAll(peers);
         peers.forEach(peer -> links.computeIfAbsent(peer, _ -> new LinkHistory()).tick());
         reports.keySet().retainAll(peers);
@@ -177,11 +186,16 @@ public final class Connectivity {
     }
 
     private void updateOwnReport() {
+        Map<Integer, Integer> blockedPorts = new TreeMap<>();
+        links.forEach(
+                (peer, link) -> link.blockedPort().ifPresent(port -> blockedPorts.put(peer, port)));
         LinkReport own =
                 new LinkReport(
                         self,
                         vote,
+                        share,
                         peers(LinkHistory::isSilent),
+                        blockedPorts,
                         peers(LinkHistory::isLossy),
                         !peers(LinkHistory::isLossSevere).isEmpty(),
                         isExcluded);

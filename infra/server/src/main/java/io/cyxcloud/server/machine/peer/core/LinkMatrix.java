@@ -4,7 +4,9 @@ import io.cyxcloud.server.machine.peer.core.LinkReport.Vote;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
 /** Who reaches whom, among the machines with a recent report. Immutable. */
@@ -22,24 +24,36 @@ final class LinkMatrix {
     }
 
     /**
-     * Chooses a fully connected majority of the members that has the log's quorum. The search is
-     * greedy, and complete for three machines.
+     * Chooses a fully connected majority of the members that has the log's quorum. It prefers one
+     * that can write shards, even over lossy links (D434).
      *
      * @return machine numbers; empty if none is found
      */
     Set<Integer> majority(int memberCount) {
+        int writeQuorum = reports.stream().mapToInt(one -> one.share().quorum()).max().orElse(0);
+        return search(memberCount, this::isFailed, writeQuorum)
+                .or(() -> search(memberCount, LinkMatrix::isBroken, writeQuorum))
+                .or(() -> search(memberCount, this::isFailed, 0))
+                .orElse(Set.of());
+    }
+
+    /** The search is greedy, and complete for three machines. */
+    private Optional<Set<Integer>> search(
+            int memberCount, BiPredicate<LinkReport, LinkReport> isUnusable, int shardsMin) {
         List<LinkReport> ranked =
                 reports.stream()
                         .sorted(
                                 Comparator.comparing(LinkReport::isExcluded)
                                         .thenComparingLong(this::failedLinkCount)
+                                        .thenComparing(this::hasBlockedPort)
                                         .thenComparing(LinkReport::vote)
                                         .thenComparingInt(LinkReport::machine))
                         .toList();
         for (LinkReport first : ranked) {
             List<LinkReport> chosen = new ArrayList<>(List.of(first));
             for (LinkReport next : ranked) {
-                if (chosen.stream().noneMatch(one -> one.equals(next) || isFailed(one, next))) {
+                if (chosen.stream()
+                        .noneMatch(one -> one.equals(next) || isUnusable.test(one, next))) {
                     chosen.add(next);
                 }
             }
@@ -47,11 +61,13 @@ final class LinkMatrix {
                     chosen.stream()
                             .filter(one -> !one.isExcluded() && one.vote() != Vote.NONE)
                             .count();
-            if (2 * chosen.size() > memberCount && votes >= QUORUM) {
-                return chosen.stream().map(LinkReport::machine).collect(Collectors.toSet());
+            int shardCount = chosen.stream().mapToInt(one -> one.share().shardCount()).sum();
+            if (2 * chosen.size() > memberCount && votes >= QUORUM && shardCount >= shardsMin) {
+                return Optional.of(
+                        chosen.stream().map(LinkReport::machine).collect(Collectors.toSet()));
             }
         }
-        return Set.of();
+        return Optional.empty();
     }
 
     /** Describes the failed links and the excluded machines. */
@@ -59,7 +75,14 @@ final class LinkMatrix {
         List<String> problems = new ArrayList<>();
         for (LinkReport one : reports) {
             for (LinkReport other : reports) {
-                if (one.machine() < other.machine() && isFailed(one, other)) {
+                Integer port = one.blockedPorts().get(other.machine());
+                if (port != null) {
+                    problems.add(
+                            "port %d of m%d is unreachable from m%d"
+                                    .formatted(port, other.machine(), one.machine()));
+                }
+                if (one.machine() < other.machine()
+                        && (isSilent(one, other) || isLossy(one, other))) {
                     String state = isSilent(one, other) ? "has failed" : "loses packets";
                     problems.add(
                             "the link between m%d and m%d %s"
@@ -78,10 +101,23 @@ final class LinkMatrix {
         return reports.stream().filter(other -> isFailed(one, other)).count();
     }
 
+    private boolean hasBlockedPort(LinkReport one) {
+        return reports.stream().anyMatch(other -> other.blockedPorts().containsKey(one.machine()));
+    }
+
     private boolean isFailed(LinkReport one, LinkReport other) {
-        boolean isLossy =
-                one.lossy().contains(other.machine()) || other.lossy().contains(one.machine());
-        return isSilent(one, other) || (isLossSevere && isLossy);
+        return isBroken(one, other) || isLossy(one, other);
+    }
+
+    private boolean isLossy(LinkReport one, LinkReport other) {
+        return isLossSevere
+                && (one.lossy().contains(other.machine()) || other.lossy().contains(one.machine()));
+    }
+
+    private static boolean isBroken(LinkReport one, LinkReport other) {
+        return isSilent(one, other)
+                || one.blockedPorts().containsKey(other.machine())
+                || other.blockedPorts().containsKey(one.machine());
     }
 
     /** Both ends must agree. A machine that was paused or restarted has observed no silence. */

@@ -3,17 +3,20 @@ package io.cyxcloud.server.machine.peer.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.server.machine.peer.core.LinkReport.Vote;
+import io.cyxcloud.server.machine.peer.core.LinkReport.WriteShare;
 import io.cyxcloud.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs machines on a simulated network. Their ticks and probes interleave in a seeded order. */
@@ -26,6 +29,8 @@ class ConnectivityTest {
     private final Set<Integer> voters = new HashSet<>(Set.of(1, 2, 3));
     private BiPredicate<Integer, Integer> blocksCall = (_, _) -> false;
     private BiPredicate<Integer, Integer> dropsDatagram = (_, _) -> false;
+    private BiPredicate<Integer, Integer> blocksPort = (_, _) -> false;
+    private Set<Integer> lackingDisk = Set.of();
     private int leader = 1;
     private long round;
 
@@ -83,6 +88,39 @@ class ConnectivityTest {
         assertThat(run(60)).containsExactly(1);
         dropsDatagram = (_, _) -> false;
         assertThat(run(25)).containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aMachineWithOneBlockedPortStepsAsideUntilItOpens(int victim) {
+        start(3);
+        blocksPort = (from, to) -> from == 3 && to == victim;
+        assertThat(run(6)).containsExactly(victim);
+        assertThat(run(60)).isEmpty();
+        assertThat(machine(1).problems())
+                .contains("port 17001 of m" + victim + " is unreachable from m3");
+        blocksPort = (_, _) -> false;
+        assertThat(run(15)).containsExactly(victim);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 3", "2, 2", "3, 3"})
+    void theMajorityKeepsAWriteQuorumIfItCan(int lacking, int excluded) {
+        lackingDisk = Set.of(lacking);
+        start(3);
+        blocksCall = between(2, 3);
+        assertThat(run(60)).containsExactly(excluded);
+    }
+
+    @Test
+    void aLossyMachineServesWhileWritesNeedIt() {
+        start(3);
+        dropsDatagram = (from, to) -> (from == 1 || to == 1) && random.nextInt(5) == 0;
+        assertThat(run(60)).containsExactly(1);
+        lackingDisk = Set.of(2);
+        blocksPort = (from, _) -> from == 1 && round % 20 < 12; // lost attempts to connect
+        assertThat(run(60)).containsExactly(1);
+        assertThat(machines).noneMatch(Connectivity::isExcluded);
     }
 
     @Test
@@ -176,11 +214,20 @@ class ConnectivityTest {
         if (!paused.contains(number)) {
             Vote vote = number == leader ? Vote.LEADER : Vote.FOLLOWER;
             boolean votes = voters.contains(number) && !machine(number).isExcluded();
-            machine(number).tick(peers, votes ? vote : Vote.NONE);
+            machine(number)
+                    .tick(
+                            peers,
+                            votes ? vote : Vote.NONE,
+                            new WriteShare(lackingDisk.contains(number) ? 1 : 2, 4));
         }
     }
 
     private void probe(int from, int to) {
+        // A test that times out takes two ticks.
+        if (!paused.contains(from) && round % 2 == 0) {
+            boolean fails = paused.contains(to) || blocksCall.or(blocksPort).test(from, to);
+            machine(from).onPortsTested(to, fails ? OptionalInt.of(17_001) : OptionalInt.empty());
+        }
         if (paused.contains(from) || paused.contains(to) || blocksCall.test(from, to)) {
             return;
         }

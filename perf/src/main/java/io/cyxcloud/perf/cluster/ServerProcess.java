@@ -1,4 +1,4 @@
-package io.cyxcloud.perf.compare;
+package io.cyxcloud.perf.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** A server's process and its descendants. Not thread-safe. */
-final class ServerProcess implements AutoCloseable {
+public final class ServerProcess implements AutoCloseable {
     /** The launcher of a checkout may have to build it first. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(15);
 
@@ -24,7 +24,7 @@ final class ServerProcess implements AutoCloseable {
     private static final int OUTPUT_CHARS_SHOWN_MAX = 2_000;
 
     /** A condition that is polled during startup. */
-    interface Readiness {
+    public interface Readiness {
         boolean isReady() throws IOException;
     }
 
@@ -36,14 +36,14 @@ final class ServerProcess implements AutoCloseable {
     private final Set<ProcessHandle> descendants = new LinkedHashSet<>();
 
     /** Starts the process, with standard output and standard error going to {@code output}. */
-    ServerProcess(String name, ProcessBuilder command, Path output) throws IOException {
+    public ServerProcess(String name, ProcessBuilder command, Path output) throws IOException {
         this.name = name;
         this.output = output;
         this.process = command.redirectErrorStream(true).redirectOutput(output.toFile()).start();
     }
 
     /** Runs a short command and returns its first line, or empty if it fails. */
-    static Optional<String> firstLineOf(String... command) throws InterruptedException {
+    public static Optional<String> firstLineOf(String... command) throws InterruptedException {
         try {
             Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
             try {
@@ -60,7 +60,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** Waits until the server is ready, and throws if it exits or takes too long. */
-    void await(Readiness readiness) throws IOException, InterruptedException {
+    public void await(Readiness readiness) throws IOException, InterruptedException {
         long endNs = System.nanoTime() + START_TIMEOUT.toNanos();
         while (!readiness.isReady()) {
             requireAlive();
@@ -73,34 +73,34 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** Waits for a command that ends by itself, and returns its exit code. */
-    int awaitExit() throws InterruptedException {
+    public int awaitExit() throws InterruptedException {
         return process.waitFor();
     }
 
-    String output() throws IOException {
+    public String output() throws IOException {
         return new String(Files.readAllBytes(output), UTF_8);
     }
 
     /** Returns the CPU time of the process tree so far, and throws if the server has exited. */
-    double cpuSeconds() throws IOException {
+    public double cpuSeconds() throws IOException {
         double seconds = ProcessTable.read().cpuSecondsOf(List.of(process.pid()));
         requireAlive();
         return seconds;
     }
 
     /** Returns the resident memory of the process tree. */
-    long residentBytes() {
+    public long residentBytes() {
         return ProcessTable.read().residentBytesOf(List.of(process.pid()));
     }
 
     /** Stops the server with SIGTERM, and then kills what is left of its descendants. */
-    void stop() throws IOException, InterruptedException {
+    public void stop() throws IOException, InterruptedException {
         terminate();
         close();
     }
 
     /** Sends SIGTERM to the server alone, and waits until it has exited. */
-    void terminate() throws IOException, InterruptedException {
+    public void terminate() throws IOException, InterruptedException {
         process.destroy();
         if (!process.waitFor(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             throw failure("did not stop within " + STOP_TIMEOUT.toSeconds() + " s");
@@ -108,7 +108,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** Returns an error that includes the end of the server's output. */
-    IOException failure(String what) throws IOException {
+    public IOException failure(String what) throws IOException {
         String text = output().strip();
         String end = text.substring(Math.max(0, text.length() - OUTPUT_CHARS_SHOWN_MAX));
         return new IOException(name + " " + what + ". Its output ends with:\n" + end);

@@ -1,0 +1,161 @@
+package io.cyxcloud.e2e.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.cyxcloud.e2e.support.ShortLivedJvmFlags;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.machine.core.PortBlock;
+import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.run.Machine;
+import io.cyxcloud.server.machine.run.MachineOptions;
+import io.cyxcloud.server.machine.run.Recovery;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestInstallation;
+import io.cyxcloud.testkit.cluster.TestPorts;
+import io.cyxcloud.testkit.cluster.TestServer;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.record.DefaultRecordBatch;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+
+/**
+ * A server's only log replica is damaged. The backup and the replica together have it all (G12).
+ */
+@Tag("faults")
+@Tag("concurrent")
+class DamagedLogIT {
+    private static final String BUCKET = "damaged";
+
+    @Test
+    void recoveryKeepsTheWritesAfterTheBackup(@TempDir Path directory) throws Exception {
+        int port = TestPorts.next(1 + PortBlock.SIZE);
+        List<String> options =
+                List.of(
+                        "--address=127.0.0.1",
+                        "--port=" + port,
+                        "--set=server.firstPort=" + (port + 1),
+                        "--set=log.backupEvery=1h");
+        Path launcher = TestInstallation.create(directory.resolve("installation"));
+        var root =
+                StaticCredentialsProvider.create(
+                        AwsBasicCredentials.create(
+                                TestServer.ROOT.accessKey(), TestServer.ROOT.secret()));
+        try (var server =
+                        new TestServer(
+                                List.of(launcher.toString()),
+                                ShortLivedJvmFlags.FLAGS,
+                                directory.resolve("m1"));
+                var objects =
+                        new TestBucketClient(
+                                URI.create("http://127.0.0.1:" + port), root, BUCKET, 10)) {
+            server.addDisks(1);
+            Path disk = server.disks().getFirst();
+            server.start(options);
+            server.awaitReady();
+            objects.createBucket();
+            Map<String, Integer> sizes = new HashMap<>(put(objects, 0, 16));
+            var _ = server.output("log", "checkpoint");
+            sizes.putAll(put(objects, 8, 24));
+            for (String key : List.of("key-0", "key-1", "key-8", "key-23")) {
+                objects.delete(key);
+                sizes.remove(key);
+            }
+            server.kill();
+            Path segment = disk.resolve("log/m1-d1/cyx.object-commands-0/%020d.log".formatted(0));
+            byte[] bytes = Files.readAllBytes(segment);
+            bytes[DefaultRecordBatch.RECORD_BATCH_OVERHEAD] ^= 1;
+            Files.write(segment, bytes);
+
+            server.start(options);
+            await().atMost(TestServer.WAIT_MAX)
+                    .until(server::output, output -> output.contains("log recover --damaged"));
+            server.kill();
+            abandonRecovery(disk, port);
+            server.start(options);
+            assertThat(server.awaitExitCode()).isNotZero();
+            assertThat(server.output()).contains("has not finished", "log recover --damaged");
+
+            TestServer.Result recovery = server.run("log", "recover", "--damaged", disk.toString());
+            TestServer.report(recovery.toString());
+
+            assertThat(recovery.exitCode()).isZero();
+            assertThat(recovery.output()).contains("no record is missing");
+            assertThat(recovery.errors()).doesNotContainPattern("ERROR.*set-aside");
+            server.start(options);
+            server.awaitReady();
+            assertThat(server.output()).doesNotContain("address has changed");
+            assertThat(objects.keys()).containsExactlyInAnyOrderElementsOf(sizes.keySet());
+            sizes.forEach((key, size) ->
+                    assertThat(objects.get(key))
+                            .as(key)
+                            .isEqualTo(TestBucketClient.content(key, size)));
+            await().atMost(TestServer.WAIT_MAX)
+                    .untilAsserted(
+                            () -> assertThat(server.run("status").output()).contains("HEALTHY"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void recoveryOfThreeMachinesKeepsEveryWrite(@TempDir Path directory) throws Exception {
+        try (ServerCluster cluster = new ServerCluster(directory)) {
+            TestServer first = cluster.found(1).server();
+            List.of(cluster.join(1), cluster.join(1)).forEach(cluster::admit);
+            var _ = cluster.awaitHealthy(3);
+            cluster.startLoad();
+            var _ = first.output("log", "checkpoint");
+            var _ = cluster.awaitRound("after the checkpoint");
+            cluster.killAll();
+
+            List<String> command = new ArrayList<>(List.of("log", "recover", "--damaged"));
+            cluster.machines()
+                    .forEach(one -> command.add(one.server().disks().getFirst().toString()));
+            TestServer.report(first.output(command.toArray(String[]::new)));
+
+            for (ServerCluster.Machine machine : cluster.machines()) {
+                machine.start();
+            }
+            cluster.machines().forEach(cluster::admit);
+            var _ = cluster.awaitRound("recovered");
+            var _ = cluster.awaitHealthy(3);
+            cluster.finish();
+        }
+    }
+
+    /**
+     * Stops at the worst moment: the new log runs, and nothing in it shows that it is incomplete.
+     */
+    private static void abandonRecovery(Path disk, int port) throws Exception {
+        ConfigLoader settings =
+                new ConfigLoader()
+                        .flags(List.of("server.address=127.0.0.1", "gateway.port=" + port));
+        try (Machine machine =
+                Machine.open(
+                        MachineOptions.of(settings, List.of(disk)),
+                        TestServer::report,
+                        TestServer::report)) {
+            machine.startEmptyLog(
+                    new Recovery(List.of(Disk.in(disk).orElseThrow()), List.of(), true));
+        }
+    }
+
+    /** Writes objects that stay in the log and objects with shards, and returns their sizes. */
+    private static Map<String, Integer> put(TestBucketClient objects, int from, int to) {
+        Map<String, Integer> sizes = new HashMap<>();
+        for (int i = from; i < to; i++) {
+            sizes.put("key-" + i, to + (i % 2 == 0 ? 1_000 : 100_000));
+        }
+        sizes.forEach(objects::put);
+        return sizes;
+    }
+}

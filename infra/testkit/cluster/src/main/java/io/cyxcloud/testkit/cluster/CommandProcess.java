@@ -1,0 +1,96 @@
+package io.cyxcloud.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.server.config.ConfigKey;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.roles.RoleKind;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.awaitility.Awaitility;
+
+/**
+ * A {@code cyxcloud} command in a process of its own, which ends with this JVM at the latest.
+ * Thread-safe.
+ */
+public final class CommandProcess implements AutoCloseable {
+    /** For a process that does not live long enough for optimizing compilation to pay off. */
+    public static final List<String> SHORT_LIVED = List.of("-XX:TieredStopAtLevel=1");
+
+    private final Process process;
+    private final Path output;
+
+    /**
+     * Starts a command with the real launcher, and returns at once.
+     *
+     * @param output receives standard output and standard error; the launcher is installed next to
+     *     it
+     */
+    public CommandProcess(Path output, List<String> javaFlags, String... arguments)
+            throws IOException {
+        Path home = output.resolveSibling("installation");
+        Path launcher =
+                Files.exists(home) ? home.resolve("cyxcloud") : TestInstallation.create(home);
+        ProcessBuilder builder = new ProcessBuilder(launcher.toString());
+        builder.command().addAll(List.of(arguments));
+        builder.environment().keySet().removeIf(ConfigKey::isEnvironmentVariable);
+        builder.environment()
+                .put("CYXCLOUD_JAVA_OPTS", "-Xshare:auto " + String.join(" ", javaFlags));
+        this.output = output;
+        this.process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+    }
+
+    /**
+     * Starts a role's command. Its configuration and output are NAME.yaml and NAME.out in the
+     * directory.
+     */
+    public static CommandProcess role(
+            Path directory, String name, RoleKind kind, ConfigLoader config, List<String> javaFlags)
+            throws IOException {
+        Path file = Files.writeString(directory.resolve(name + ".yaml"), config.toYaml());
+        return new CommandProcess(
+                directory.resolve(name + ".out"), javaFlags, kind.command(), "--config=" + file);
+    }
+
+    public ProcessHandle handle() {
+        return process.toHandle();
+    }
+
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
+    public String output() throws IOException {
+        return new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
+    }
+
+    /** Waits for a condition, and fails the test if the process ends first. */
+    public void await(Callable<Boolean> condition) throws IOException {
+        Awaitility.await(output.toString())
+                .atMost(TestServer.WAIT_MAX)
+                .until(() -> !isAlive() || condition.call());
+        assertThat(isAlive()).as("%s: %s", output, output()).isTrue();
+    }
+
+    public int awaitExitCode() {
+        Awaitility.await(output.toString()).atMost(TestServer.WAIT_MAX).until(() -> !isAlive());
+        return process.exitValue();
+    }
+
+    /** Sends SIGTERM, and returns the exit code. */
+    public int stop() {
+        process.destroy();
+        return awaitExitCode();
+    }
+
+    /** Sends SIGKILL, and waits until the process has ended. */
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}

@@ -1,0 +1,355 @@
+package io.cyxcloud.testkit.cluster;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.codec.SchemaBundle;
+import io.cyxcloud.events.log.LoggedSchemas;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.pki.CertificateAuthority;
+import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.server.pki.SecretsDirectory;
+import io.cyxcloud.server.roles.RoleKind;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.assertj.core.api.ThrowingConsumer;
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster of separately run roles, for tests that need several datacenters, an external Kafka, or
+ * a role that stops alone. Roles are named broker, broker-2, dc1-n1 and so on. Their secrets,
+ * settings and output are in a sibling of the data directory. Different roles may be stopped
+ * concurrently.
+ */
+public final class SeparateRoles extends TestCluster {
+    private static final int PORT_COUNT = 64;
+
+    /**
+     * The number of roles of each kind.
+     *
+     * @param brokers 0 for the Kafka that the settings name
+     * @param processes whether every role has a process; otherwise only brokers do, which is much
+     *     cheaper
+     */
+    public record Layout(
+            int brokers,
+            int placements,
+            int gateways,
+            int nodes,
+            int datacenters,
+            boolean processes) {
+        public static final Layout FOUR_DATACENTERS = ofNodes(14, 4);
+
+        public static Layout ofNodes(int nodes, int datacenters) {
+            return new Layout(1, 1, 1, nodes, datacenters, false);
+        }
+    }
+
+    private record Role(RoleKind kind, int port, ConfigLoader config) {}
+
+    private final Layout layout;
+    private final Path files;
+    private final ConfigLoader shared;
+    private final CertificateAuthority authority;
+    private final int firstPort;
+    private final Map<String, Role> roles = new LinkedHashMap<>();
+    private final Map<String, AutoCloseable> running = new ConcurrentHashMap<>();
+    private @Nullable ProcessContext context;
+
+    private SeparateRoles(Path directory, Layout layout, String... settings) throws IOException {
+        super(Files.createDirectories(directory));
+        this.layout = layout;
+        this.files = Files.createDirectories(Path.of(directory + "-roles"));
+        this.authority = secrets().createMissing(RootCredentials::random);
+        Path portFile = files.resolve("first-port");
+        if (!Files.exists(portFile)) {
+            secrets().createKeyFile(Path.of(""));
+            Files.writeString(portFile, String.valueOf(TestPorts.next(PORT_COUNT)));
+        }
+        this.firstPort = Integer.parseInt(Files.readString(portFile));
+        // The brokers have the first ports, and the metadata instances the next.
+        this.shared =
+                settings(settings)
+                        .setIfAbsent(
+                                "kafka.bootstrapServers",
+                                join(layout.brokers(), i -> "127.0.0.1:" + port(i)))
+                        .setIfAbsent("kafka.replicationFactor", String.valueOf(layout.brokers()))
+                        .setIfAbsent("placement.sessionTimeout", "4s")
+                        .flags(
+                                List.of(
+                                        "placement.query="
+                                                + join(
+                                                        layout.placements(),
+                                                        i ->
+                                                                "127.0.0.1:"
+                                                                        + port(
+                                                                                layout.brokers()
+                                                                                        + i)),
+                                        "placement.standbys="
+                                                + Math.min(1, layout.placements() - 1),
+                                        "cluster.nodesMin=" + layout.nodes(),
+                                        "gateway.credentials=" + secrets().credentials(),
+                                        "ingest.keyFile=" + secrets().keyFile()));
+        plan();
+        Files.writeString(
+                files.resolve("operator.yaml"), configuration(PeerRole.OPERATOR).toYaml());
+    }
+
+    /** Starts a cluster with KEY=VALUE settings, and returns once all nodes have joined. */
+    public static SeparateRoles start(Path directory, Layout layout, String... settings)
+            throws Exception {
+        SeparateRoles cluster = new SeparateRoles(directory, layout, settings);
+        try {
+            for (String broker : cluster.names(RoleKind.BROKER)) {
+                cluster.start(broker);
+            }
+            if (layout.processes()) {
+                cluster.startProcesses();
+            } else {
+                cluster.startInThisProcess();
+            }
+            return cluster;
+        } catch (Exception | AssertionError e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    /** Starts a stopped role. Does not wait for one that has a process. */
+    public void start(String name) throws Exception {
+        Role role = role(name);
+        running.put(
+                name,
+                layout.processes() || role.kind() == RoleKind.BROKER
+                        ? CommandProcess.role(
+                                files, name, role.kind(), role.config(), CommandProcess.SHORT_LIVED)
+                        : role.kind().start(role.config().load(), requireNonNull(context)));
+    }
+
+    /** Kills a role's process with SIGKILL, or stops a role in this process cleanly. */
+    public void stop(String name) throws Exception {
+        requireNonNull(running.remove(name), name).close();
+    }
+
+    public CommandProcess process(String name) {
+        return (CommandProcess) requireNonNull(running.get(name), name);
+    }
+
+    public List<String> names(RoleKind kind) {
+        return roles.keySet().stream().filter(name -> role(name).kind() == kind).toList();
+    }
+
+    @Override
+    public String option() {
+        return "--config=" + files.resolve("operator.yaml");
+    }
+
+    @Override
+    public ConfigLoader configuration(PeerRole role) {
+        return configuration(role, "test");
+    }
+
+    /** Returns new settings for one more process, and issues its certificate. */
+    public ConfigLoader configuration(PeerRole role, String name) {
+        try {
+            return shared.copy()
+                    .tls(authority.issueIfAbsent(new PeerIdentity(role, name), List.of()), "test");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public URI endpoint() {
+        return endpoint("gateway");
+    }
+
+    public URI endpoint(String gateway) {
+        return URI.create("http://127.0.0.1:" + role(gateway).port());
+    }
+
+    @Override
+    public SecretsDirectory secrets() {
+        return new SecretsDirectory(files);
+    }
+
+    @Override
+    public List<String> nodeNames() {
+        return names(RoleKind.NODE);
+    }
+
+    @Override
+    public Path nodeDirectory(String name) {
+        return directory().resolve("nodes").resolve(name);
+    }
+
+    /**
+     * Kills the processes, except that the broker of roles in this process stops cleanly after
+     * them.
+     */
+    @Override
+    public void close() {
+        for (RoleKind kind : List.of(RoleKind.values()).reversed()) {
+            List<String> names = names(kind).stream().filter(running::containsKey).toList();
+            if (kind == RoleKind.BROKER && context != null) {
+                context.close();
+                names.forEach(name -> process(name).stop());
+            }
+            inParallel(names, this::stop);
+        }
+    }
+
+    private void plan() {
+        for (int i = 0; i < layout.brokers(); i++) {
+            String name = name("broker", i);
+            add(
+                    RoleKind.BROKER,
+                    name,
+                    "id=" + (i + 1),
+                    "controllerPort=" + (port(i) + 1),
+                    "dataDir=" + directory().resolve(name),
+                    "voters="
+                            + join(
+                                    layout.brokers(),
+                                    at -> (at + 1) + "@127.0.0.1:" + (port(at) + 1)),
+                    "clusterId=" + new Uuid(1, firstPort));
+        }
+        Path state = directory().resolve("state");
+        for (int i = 0; i < layout.placements(); i++) {
+            String name = name("placement", i);
+            add(RoleKind.PLACEMENT, name, "dataDir=" + state.resolve(name));
+        }
+        for (int i = 0; i < layout.nodes(); i++) {
+            String datacenter = "dc" + (i % layout.datacenters() + 1);
+            int index = i / layout.datacenters();
+            String id = datacenter + "-n" + (index + 1);
+            add(
+                    RoleKind.NODE,
+                    id,
+                    "id=" + id,
+                    "datacenter=" + datacenter,
+                    "rack=r" + (index % 2 + 1),
+                    "dataDir=" + nodeDirectory(id));
+        }
+        add(RoleKind.REPAIR, "repair", "dataDir=" + state.resolve("repair"));
+        for (int i = 0; i < layout.gateways(); i++) {
+            add(RoleKind.GATEWAY, name("gateway", i));
+        }
+    }
+
+    private void add(RoleKind kind, String name, String... sectionSettings) {
+        int port = port(roles.size());
+        ConfigLoader config =
+                configuration(PeerRole.parse(kind.command()), name)
+                        .flags(
+                                Stream.of(sectionSettings)
+                                        .map(setting -> kind.command() + "." + setting)
+                                        .toList())
+                        .setIfAbsent("metrics.port", String.valueOf(port + 1));
+        if (kind != RoleKind.REPAIR) {
+            config.setIfAbsent(kind.command() + ".port", String.valueOf(port));
+        }
+        roles.put(name, new Role(kind, port, config));
+    }
+
+    /** Loads no configuration, whose topic prefix would apply to this whole JVM. */
+    private void startProcesses() throws Exception {
+        for (String broker : names(RoleKind.BROKER)) {
+            process(broker).await(() -> isListening(role(broker).port()));
+        }
+        try (var create =
+                new CommandProcess(
+                        files.resolve("topics.out"), List.of(), "topics", "create", option())) {
+            assertThat(create.awaitExitCode()).as("%s", create.output()).isZero();
+        }
+        List<String> others = stopped();
+        for (String name : others) {
+            start(name);
+        }
+        for (String name : others) {
+            process(name).await(() -> isReady(role(name)));
+        }
+    }
+
+    private void startInThisProcess() throws Exception {
+        CyxConfig config = configuration(PeerRole.OPERATOR).load();
+        try (BrokerLink broker = new BrokerLink(config.kafka())) {
+            broker.awaitBroker();
+            var _ = broker.createTopics();
+        }
+        var _ = new LoggedSchemas(kafka()).publish(SchemaBundle.events());
+        context = ProcessContext.connect(config, true, TestServer::report);
+        // Metadata may wait for a checkpoint from the nodes.
+        inParallel(
+                Stream.concat(names(RoleKind.PLACEMENT).stream(), nodeNames().stream()).toList(),
+                this::start);
+        inParallel(stopped(), this::start);
+        Awaitility.await("all nodes")
+                .atMost(TestServer.WAIT_MAX)
+                .until(
+                        context.cluster()::map,
+                        map -> map.healthyCount() + map.fullCount() == layout.nodes());
+    }
+
+    private static boolean isReady(Role role) {
+        try (var _ =
+                URI.create("http://127.0.0.1:" + (role.port() + 1) + "/readyz")
+                        .toURL()
+                        .openStream()) {
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static void inParallel(List<String> names, ThrowingConsumer<String> action) {
+        try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
+            names.stream()
+                    .map(name -> CompletableFuture.runAsync(() -> action.accept(name), threads))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+    }
+
+    private List<String> stopped() {
+        return roles.keySet().stream().filter(name -> !running.containsKey(name)).toList();
+    }
+
+    private Role role(String name) {
+        return requireNonNull(roles.get(name), name);
+    }
+
+    /** The port after a role's own is for its controller or its health checks. */
+    private int port(int roleIndex) {
+        return firstPort + 2 * roleIndex;
+    }
+
+    private static String name(String kind, int index) {
+        return index == 0 ? kind : kind + "-" + (index + 1);
+    }
+
+    private static String join(int count, IntFunction<String> element) {
+        return IntStream.range(0, count).mapToObj(element).collect(Collectors.joining(","));
+    }
+}

@@ -1,0 +1,174 @@
+package io.cyxcloud.tools.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.server.backup.DirectoryBackupStore;
+import io.cyxcloud.server.backup.LogBackup;
+import io.cyxcloud.server.backup.SampleExport;
+import io.cyxcloud.server.backup.core.LogId;
+import io.cyxcloud.tools.reconcile.BackupLead;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.ControlRecordType;
+import org.apache.kafka.common.record.EndTransactionMarker;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The backup has the offsets 0 and 1. A record is written as {@code offset@timestamp}. */
+class ReplicaTailTest {
+    private static final LogId LOG = new LogId(0, "this-log");
+    private static final String TOPIC = Topics.BUCKET_COMMANDS.baseName();
+
+    @TempDir private Path directory;
+    private final List<Path> replicas = new ArrayList<>();
+    private final List<String> later = new ArrayList<>();
+
+    @Test
+    void damageThatTheBackupCoversLosesNothing() throws IOException {
+        replica(LOG, damaged(0), batch(1), batch(2), batch(3));
+
+        assertThat(read().losses()).isEmpty();
+        assertThat(later).containsExactly("2@2", "3@3");
+        assertThat(BackupLead.isAhead(plan(), replicas)).isFalse();
+    }
+
+    @Test
+    void combinesReplicasAndNamesWhatNoneHas() throws IOException {
+        replica(LOG, batch(0), batch(1), damaged(2), batch(3), damaged(4), batch(5), damaged(6));
+        replica(LOG, batch(0), batch(1), batch(2));
+
+        assertThat(read().losses())
+                .containsExactly(
+                        TOPIC + "-0: offsets 4 to 4", TOPIC + "-0: any records from offset 6 on");
+        assertThat(later).containsExactly("2@2", "3@3", "5@5");
+    }
+
+    @Test
+    void ignoresOtherLogsAndRecordsThatALaterLeaderReplaced() throws IOException {
+        replica(LOG, batch(0), batch(1), batch(2), batch(3));
+        replica(LOG, batch(0), batch(1), batch(2, 1, 20));
+        replica(new LogId(0, "other"), batch(0), batch(1), batch(2, 2, 30));
+
+        assertThat(read().unused()).containsExactly(replicas.getLast().toString());
+        assertThat(later).containsExactly("2@20");
+    }
+
+    @Test
+    void recordsAtReusedOffsetsFollowTheBackup() throws IOException {
+        replica(LOG, batch(0), batch(1, 1, 10), batch(2, 1, 11));
+
+        ReplicaTail.Result result = read();
+
+        assertThat(later).containsExactly("2@10", "3@11");
+        assertThat(result.movedCount()).isEqualTo(2);
+        assertThat(result.losses()).singleElement().asString().contains("from offset 2 on");
+    }
+
+    @Test
+    void reusedOffsetsAreFoundAlthoughTheClockWasSetBack() throws IOException {
+        replica(LOG, batch(0), batch(1, 1, 0), batch(2, 1, 0));
+
+        assertThat(read().movedCount()).isEqualTo(2);
+        assertThat(later).containsExactly("2@0", "3@0");
+    }
+
+    @Test
+    void aReplicaThatEndsBeforeTheBackupMayHaveLostMore() throws IOException {
+        replica(LOG, batch(0));
+
+        assertThat(read().losses()).containsExactly(TOPIC + "-0: any records from offset 2 on");
+        assertThat(BackupLead.isAhead(plan(), replicas)).isTrue();
+    }
+
+    @Test
+    void leavesOutAbortedAndOpenTransactions() throws IOException {
+        replica(
+                LOG,
+                batch(0),
+                batch(1),
+                transactional(2),
+                marker(3, ControlRecordType.ABORT),
+                transactional(4),
+                marker(5, ControlRecordType.COMMIT),
+                transactional(6),
+                batch(7));
+
+        assertThat(read().losses()).isEmpty();
+        assertThat(later).containsExactly("4@4", "7@7");
+    }
+
+    private LogBackup backup() {
+        return new LogBackup(new DirectoryBackupStore(directory), LOG);
+    }
+
+    private RestorePlan plan() throws IOException {
+        return RestorePlanner.plan(backup(), _ -> {});
+    }
+
+    private ReplicaTail.Result read() throws IOException {
+        List<LoggedRecord> saved =
+                Stream.of(0L, 1L)
+                        .map(at -> new LoggedRecord(TOPIC, 0, at, at, null, null, List.of()))
+                        .toList();
+        var _ = new SampleExport(backup().files().under("steps/")).add(1, true, saved);
+        List<LoggedRecord> all = new ArrayList<>();
+        ReplicaTail.Result result = ReplicaTail.readAll(plan(), replicas, all::add);
+        assertThat(all.subList(0, 2)).isEqualTo(saved);
+        all.stream().skip(2).forEach(one -> later.add(one.offset() + "@" + one.timestampMs()));
+        return result;
+    }
+
+    private void replica(LogId log, MemoryRecords... batches) throws IOException {
+        Path root = directory.resolve("replica" + replicas.size());
+        replicas.add(root);
+        Path integrity = Files.createDirectories(root.resolve(Topics.LOG_INTEGRITY.name() + "-0"));
+        Files.writeString(integrity.resolve("partition.metadata"), "topic_id: " + log.cluster());
+        Path partition = Files.createDirectories(root.resolve(TOPIC + "-0"));
+        try (var segment = Files.newOutputStream(partition.resolve("0".repeat(20) + ".log"))) {
+            for (MemoryRecords batch : batches) {
+                segment.write(Utils.toArray(batch.buffer()));
+            }
+        }
+    }
+
+    private static MemoryRecords batch(long offset) {
+        return batch(offset, 0, offset);
+    }
+
+    private static MemoryRecords batch(long offset, int epoch, long timestampMs) {
+        return MemoryRecords.withRecords(
+                offset, Compression.NONE, epoch, new SimpleRecord(timestampMs, new byte[1]));
+    }
+
+    private static MemoryRecords damaged(long offset) {
+        MemoryRecords batch = batch(offset);
+        batch.buffer().put(batch.sizeInBytes() - 1, (byte) 1);
+        return batch;
+    }
+
+    private static MemoryRecords transactional(long offset) {
+        return MemoryRecords.withTransactionalRecords(
+                offset,
+                Compression.NONE,
+                1,
+                (short) 0,
+                0,
+                0,
+                new SimpleRecord(offset, new byte[1]));
+    }
+
+    private static MemoryRecords marker(long offset, ControlRecordType type) {
+        return MemoryRecords.withEndTransactionMarker(
+                offset, offset, 0, 1, (short) 0, new EndTransactionMarker(type, 0));
+    }
+}
