@@ -56,8 +56,20 @@ class ObjectHistoryIT {
                         line -> assertThat(line).contains("written: 100 bytes"),
                         line -> assertThat(line).contains("written: 3,000,000 bytes"),
                         line -> assertThat(line).contains("permanently deleted"));
-        assertThat(history(key, "--shards"))
-                .contains("ChunkPlaced", "ShardStored", "ChunkComplete");
+        Awaitility.await("the chunk events")
+                .atMost(STORE_TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(history(key, "--shards"))
+                                .contains("ChunkPlaced", "ShardStored", "ChunkComplete"));
+    }
+
+    /** The response to a write precedes the commit of its event. */
+    @Test
+    void historyIncludesEveryAcknowledgedWrite() {
+        for (int count = 1; count <= 5; count++) {
+            objects.put("rewritten", count);
+            assertThat(history("rewritten").lines()).hasSize(count);
+        }
     }
 
     private String show(String key, String... options) {

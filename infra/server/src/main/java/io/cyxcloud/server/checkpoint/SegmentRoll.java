@@ -17,7 +17,6 @@ import org.apache.kafka.common.TopicPartition;
  * stays in the log as its store's anchor, and must not be a client's. Blocking.
  */
 final class SegmentRoll {
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private SegmentRoll() {}
 
@@ -45,16 +44,9 @@ final class SegmentRoll {
             Map<TopicPartition, Long> appended,
             Duration within)
             throws InterruptedException {
-        long deadlineNs = System.nanoTime() + within.toNanos();
-        while (System.nanoTime() - deadlineNs < 0) {
-            Map<TopicPartition, Long> next =
-                    Cuts.committed(admin, PlacementService.applicationId());
-            if (topics.of(Topics.OBJECT_COMMANDS).stream()
-                    .allMatch(p -> next.getOrDefault(p, 0L) > appended.getOrDefault(p, 0L))) {
-                return true;
-            }
-            Thread.sleep(POLL_INTERVAL);
-        }
-        return false;
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        topics.of(Topics.OBJECT_COMMANDS)
+                .forEach(p -> ends.put(p, appended.getOrDefault(p, 0L) + 1));
+        return FoldCommits.awaitOffsets(admin, ends, within);
     }
 }

@@ -13,6 +13,7 @@ import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.server.admin.api.AdminCluster;
 import io.cyxcloud.server.admin.api.AdminException;
 import io.cyxcloud.server.admin.api.None;
+import io.cyxcloud.server.backup.CausalEndOffsets;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.checkpoint.CheckpointClient;
 import io.cyxcloud.server.config.CyxConfig;
@@ -21,10 +22,13 @@ import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,6 +122,12 @@ final class ClusterLog implements AutoCloseable {
             if (!rejection.isEmpty()) {
                 throw new OperatorException(rejection);
             }
+        }
+        // The commit marker can reach the response before it reaches the new map.
+        try (Admin admin = Admin.create(kafka.with(Map.of()))) {
+            var _ =
+                    new CausalEndOffsets(admin)
+                            .committed(List.of(new TopicPartition(Topics.CLUSTER_MAP.name(), 0)));
         }
         return None.VALUE;
     }

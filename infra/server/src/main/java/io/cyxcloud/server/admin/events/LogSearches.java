@@ -6,8 +6,10 @@ import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.server.admin.api.AdminCluster;
 import io.cyxcloud.server.admin.api.AdminException;
+import io.cyxcloud.server.checkpoint.FoldCommits;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -62,6 +64,7 @@ public final class LogSearches {
      */
     public long readLatestObjectEvents(long fromMs, long toMs, ObjLongConsumer<ObjectEvent> sink)
             throws InterruptedException {
+        FoldCommits.awaitEvents(history, AggregateKind.OBJECTS);
         EventFilter filter = new EventFilter(Set.of(Topics.OBJECT_EVENTS.baseName()), Set.of());
         return run(kafka -> {
             try (LogSource source = new LogSource(kafka, filter)) {
@@ -80,13 +83,17 @@ public final class LogSearches {
     }
 
     /**
-     * Reads the records with certain keys from a time on, in Unix ms.
+     * Reads the records with certain keys from a time on, in Unix ms. Object events include those
+     * of every acknowledged write.
      *
      * @return the topics whose oldest records in that range have expired
      */
     public List<Topic<?>> readKeys(
             List<Topic<?>> topics, long sinceMs, Set<Bytes> keys, Consumer<EventFeed.Entry> sink)
             throws InterruptedException {
+        if (topics.contains(Topics.OBJECT_EVENTS)) {
+            FoldCommits.awaitEvents(history, AggregateKind.OBJECTS);
+        }
         return run(kafka -> {
             EventFeed feed =
                     new EventFeed(

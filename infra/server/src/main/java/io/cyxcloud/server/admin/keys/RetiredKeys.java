@@ -6,9 +6,11 @@ import io.cyxcloud.ingest.keys.KeySet;
 import io.cyxcloud.ingest.keys.KeySet.RetiredVersion;
 import io.cyxcloud.ingest.keys.Passphrase;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.server.admin.api.AdminCluster;
 import io.cyxcloud.server.admin.identity.UserRegistry;
 import io.cyxcloud.server.checkpoint.CheckpointClient;
+import io.cyxcloud.server.checkpoint.FoldCommits;
 import io.cyxcloud.server.clusterfiles.ClusterFiles;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
@@ -48,7 +50,7 @@ final class RetiredKeys {
     }
 
     /** Returns what needs each retired version. */
-    KeyApi.Uses uses() throws IOException {
+    KeyApi.Uses uses() throws IOException, InterruptedException {
         Map<String, KeyNeeds> needs = retired.isEmpty() ? Map.of() : inventory(retired).needs();
         return new KeyApi.Uses(
                 retired.stream()
@@ -61,7 +63,7 @@ final class RetiredKeys {
     }
 
     /** Rewraps everything that it can. */
-    KeyApi.KeyReport rewrap() throws IOException {
+    KeyApi.KeyReport rewrap() throws IOException, InterruptedException {
         if (retired.isEmpty()) {
             return new KeyApi.KeyReport(
                     List.of("no key has a retired version; see 'cyxcloud keys rotate'"), 0);
@@ -145,7 +147,8 @@ final class RetiredKeys {
         return version;
     }
 
-    private void requireUnneeded(List<RetiredVersion> versions) throws IOException {
+    private void requireUnneeded(List<RetiredVersion> versions)
+            throws IOException, InterruptedException {
         List<String> reasons = new ArrayList<>();
         inventory(versions)
                 .needs()
@@ -180,7 +183,8 @@ final class RetiredKeys {
         }
     }
 
-    private KeyInventory inventory(List<RetiredVersion> versions) {
+    private KeyInventory inventory(List<RetiredVersion> versions) throws InterruptedException {
+        FoldCommits.awaitEvents(context.kafka(), AggregateKind.IDENTITY);
         return new KeyInventory(
                 context.kafka(),
                 context.metadata(config),
