@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -72,6 +73,7 @@ public final class ProcessContext implements AutoCloseable {
     private @Nullable LocalFirstRoute route;
     private @Nullable Metadata metadata;
     private @Nullable LogHistory history;
+    private volatile Supplier<Optional<String>> staleCopy = Optional::empty;
 
     /**
      * Waits until a broker is reachable and the topics exist.
@@ -266,9 +268,19 @@ public final class ProcessContext implements AutoCloseable {
                 .toList();
     }
 
-    /** Declares that a placement role will run here, so that earlier queries wait for it. */
-    public void expectLocalMetadata() {
+    /**
+     * Declares that a placement role will run here, so that earlier queries wait for it.
+     *
+     * @param staleCopy provides {@link #staleCopy()}
+     */
+    public void expectLocalMetadata(Supplier<Optional<String>> staleCopy) {
+        this.staleCopy = staleCopy;
         route(config).expectLocal();
+    }
+
+    /** Describes a local disk that may have metadata which a purge cannot reach. Blocking. */
+    public Optional<String> staleCopy() {
+        return staleCopy.get();
     }
 
     /** Makes {@link #metadata} use this process's placement role, until the result is closed. */

@@ -178,7 +178,8 @@ final class Purge implements AutoCloseable {
                 state.unpurged(storeRequestOffset).stream().map(InstanceNames::shown).toList();
         return waitIf(
                 !names.isEmpty(),
-                "%s to purge the state stores ('cyxcloud erasures forget' skips an instance whose disk is gone)"
+                ("%s to purge the state stores, with all disks working or removed ('cyxcloud erasures forget'"
+                                + " skips an instance that is gone)")
                         .formatted(String.join(", ", names)));
     }
 

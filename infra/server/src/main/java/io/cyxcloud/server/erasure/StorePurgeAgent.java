@@ -15,10 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +53,7 @@ public final class StorePurgeAgent implements AutoCloseable {
     private final String directoryId;
     private final long deadlineMs;
     private final Stores stores;
+    private final Supplier<Optional<String>> staleCopy;
     private final Semaphore changed = new Semaphore(0);
     private final Thread follower;
     private final Thread worker;
@@ -58,11 +61,15 @@ public final class StorePurgeAgent implements AutoCloseable {
     private volatile @Nullable EventTail<PurgeEvent> tail;
     private volatile boolean closed;
 
+    /** Why an open request has to wait. Confined to the worker. */
+    private Optional<String> obstacle = Optional.empty();
+
     /**
      * Starts the agent, without waiting for a broker.
      *
      * @param directory the instance's data directory
      * @param deadline this instance's {@code log.erasureDeadline}
+     * @param staleCopy describes a disk with metadata that a purge cannot reach, and must wait for
      */
     public StorePurgeAgent(
             KafkaAccess kafka,
@@ -70,7 +77,8 @@ public final class StorePurgeAgent implements AutoCloseable {
             String name,
             Path directory,
             Duration deadline,
-            Stores stores)
+            Stores stores,
+            Supplier<Optional<String>> staleCopy)
             throws IOException {
         this.kafka = kafka;
         this.log = log;
@@ -78,6 +86,7 @@ public final class StorePurgeAgent implements AutoCloseable {
         this.directoryId = directoryId(directory.resolve(ID_FILE));
         this.deadlineMs = deadline.toMillis();
         this.stores = stores;
+        this.staleCopy = staleCopy;
         this.follower = Thread.ofPlatform().daemon().name("erasure-events").start(this::follow);
         this.worker = Thread.ofPlatform().daemon().name("store-purge").start(this::work);
     }
@@ -167,9 +176,11 @@ public final class StorePurgeAgent implements AutoCloseable {
             long refreshNs = System.nanoTime();
             InstanceReported sent = null;
             while (!closed) {
-                var _ =
-                        changed.tryAcquire(
-                                Math.max(0, refreshNs - System.nanoTime()), TimeUnit.NANOSECONDS);
+                long waitNs =
+                        obstacle.isPresent()
+                                ? RETRY_AFTER.toNanos()
+                                : refreshNs - System.nanoTime();
+                var _ = changed.tryAcquire(waitNs, TimeUnit.NANOSECONDS);
                 changed.drainPermits();
                 boolean isRefreshDue = System.nanoTime() - refreshNs >= 0;
                 PurgeState current = state;
@@ -223,7 +234,7 @@ public final class StorePurgeAgent implements AutoCloseable {
             append(own);
         }
 
-        if (purgedOffset < current.storeRequestOffset()) {
+        if (purgedOffset < current.storeRequestOffset() && reachesAllCopies()) {
             stores.purge();
             own = new InstanceReported(name, directoryId, current.storeRequestOffset(), deadlineMs);
             append(own);
@@ -232,6 +243,15 @@ public final class StorePurgeAgent implements AutoCloseable {
             append(own); // It was forgotten, or another instance has refreshed an older report.
         }
         return own;
+    }
+
+    private boolean reachesAllCopies() {
+        Optional<String> found = staleCopy.get();
+        if (!found.equals(obstacle)) {
+            found.ifPresent(reason -> LOG.info("no purge can complete while {}", reason));
+        }
+        obstacle = found;
+        return found.isEmpty();
     }
 
     private void append(PurgeEvent event) throws InterruptedException {

@@ -118,7 +118,8 @@ final class PlacementRole {
                                 name,
                                 config.placement().dataDir(),
                                 config.log().erasureDeadline(),
-                                service::purgeStores));
+                                service::purgeStores,
+                                context::staleCopy));
         List<LeaderTask> tasks =
                 List.of(
                         new ErasureTask(config, context, agent),

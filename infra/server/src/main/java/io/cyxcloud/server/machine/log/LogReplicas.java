@@ -197,6 +197,11 @@ public final class LogReplicas implements AutoCloseable {
                         .allMatch(log -> servers().allMatch(server -> log.isCaughtUp(server.id())));
     }
 
+    /** Returns the disks whose replica is serving. Does not block. */
+    public Set<Disk> servingDisks() {
+        return serving().keySet();
+    }
+
     private Vote vote() {
         Set<Integer> voters = latest.map(LogState::voters).orElse(Set.of());
         if (!LogLayout.survivesMachineLoss(voters)

@@ -192,7 +192,7 @@ public final class Machine implements AutoCloseable {
                                 files.roster(),
                                 connected,
                                 probes,
-                                replicas::isCaughtUp,
+                                replicas,
                                 onFailure));
         statusReader = ClusterStatusReader.of(connected, shared, this::findings);
         roles = started;

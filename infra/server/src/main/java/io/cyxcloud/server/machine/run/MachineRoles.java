@@ -17,10 +17,13 @@ import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.format.DataFormat;
+import io.cyxcloud.server.machine.core.DiskName;
+import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.Retirement;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.disk.DiskSet;
 import io.cyxcloud.server.machine.disk.RosterStore;
+import io.cyxcloud.server.machine.log.LogReplicas;
 import io.cyxcloud.server.machine.log.core.LogLayout;
 import io.cyxcloud.server.machine.peer.PeerProbes;
 import io.cyxcloud.server.machine.peer.core.LinkReport.WriteShare;
@@ -35,7 +38,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -68,7 +70,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private final ProcessContext context;
     private final Consumer<String> onFailure;
     private final PeerProbes probes;
-    private final BooleanSupplier isLogCaughtUp;
+    private final LogReplicas log;
     private final StateDisk stateDisk;
     private final Map<Integer, RoleKeeper> nodes = new TreeMap<>();
     private final RoleSet roles = new RoleSet();
@@ -86,17 +88,17 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
             RosterStore roster,
             ProcessContext context,
             PeerProbes probes,
-            BooleanSupplier isLogCaughtUp,
+            LogReplicas log,
             Consumer<String> onFailure) {
         this.plan = plan;
         this.disks = disks;
         this.roster = roster;
         this.context = context;
         this.probes = probes;
-        this.isLogCaughtUp = isLogCaughtUp;
+        this.log = log;
         this.onFailure = onFailure;
         this.stateDisk = new StateDisk(disks.healthy());
-        context.expectLocalMetadata();
+        context.expectLocalMetadata(this::staleCopy);
         context.healthChecks().expect(RoleKind.GATEWAY.command());
         var _ = context.healthChecks().register(HealthChecks.NETWORK, probes::ownProblem);
         var _ = context.healthChecks().register(HealthChecks.REJOIN, this::rejoinProblem);
@@ -191,7 +193,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                 && Stream.of(RoleKind.PLACEMENT, RoleKind.REPAIR, RoleKind.CONSOLE)
                         .allMatch(kind -> keeper(kind).isRunning())
                 && context.healthChecks().problemNow(RoleKind.PLACEMENT.command()).isEmpty()
-                && isLogCaughtUp.getAsBoolean()
+                && log.isCaughtUp()
                 && disks.healthy().stream()
                         .allMatch(disk -> isNodeRunning(disk) && !isSilent(disk))) {
             rebuildWait = RebuildWait.start(this::canRebuild, context::chunkCounts);
@@ -220,6 +222,19 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                 standard.scheme().writeQuorum());
     }
 
+    private Optional<String> staleCopy() {
+        Optional<Disk> state;
+        synchronized (this) {
+            state = stateDisk.choose(disks.healthy());
+        }
+        MachineEntry self = roster.self();
+        List<DiskName> members =
+                self.memberDisks().stream()
+                        .map(disk -> new DiskName(self.number(), disk.number()))
+                        .toList();
+        return StaleCopies.find(members, disks.healthy(), log.servingDisks(), state);
+    }
+
     private Optional<String> rejoinProblem() {
         boolean isComplete = hasRejoined && !requireNonNull(rebuildWait).isAlive();
         return isComplete || !hasFailover()
@@ -235,7 +250,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     /** Delays a role that takes partitions from other machines until the log has caught up. */
     private CyxConfig afterLog(CyxConfig config) throws InterruptedException {
         await(() ->
-                !hasFailover() || isLogCaughtUp.getAsBoolean()
+                !hasFailover() || log.isCaughtUp()
                         ? Optional.empty()
                         : Optional.of("the log replica is catching up"));
         return config;

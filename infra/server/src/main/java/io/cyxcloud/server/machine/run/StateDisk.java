@@ -54,11 +54,19 @@ final class StateDisk {
 
     /** Deletes a disk's state so that a crash leaves all of it or none. */
     static void discard(Disk disk) throws IOException {
-        Path doomed = disk.state().resolveSibling(disk.name() + ".deleted");
+        Path doomed = doomed(disk);
         DirectoryTree.delete(doomed);
         if (Files.exists(disk.state())) {
             DurableFiles.move(disk.state(), doomed);
             DirectoryTree.delete(doomed);
         }
+    }
+
+    static boolean isDiscarded(Disk disk) {
+        return Files.notExists(disk.state()) && Files.notExists(doomed(disk));
+    }
+
+    private static Path doomed(Disk disk) {
+        return disk.state().resolveSibling(disk.name() + ".deleted");
     }
 }

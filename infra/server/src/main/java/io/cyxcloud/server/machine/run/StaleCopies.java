@@ -1,0 +1,41 @@
+package io.cyxcloud.server.machine.run;
+
+import io.cyxcloud.server.machine.core.DiskName;
+import io.cyxcloud.server.machine.disk.Disk;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the log replicas and state stores that a purge would miss, because nothing runs on them any
+ * more. They are deleted soon after their disk works again. Blocking.
+ */
+final class StaleCopies {
+    private StaleCopies() {}
+
+    /**
+     * Describes a disk of this machine that may have such a copy.
+     *
+     * @param members the names of all member disks
+     * @param logDisks the disks whose log replica is serving
+     */
+    static Optional<String> find(
+            List<DiskName> members,
+            List<Disk> working,
+            Set<Disk> logDisks,
+            Optional<Disk> stateDisk) {
+        for (Disk disk : working) {
+            if (!logDisks.contains(disk) && !Files.notExists(disk.log())) {
+                return Optional.of(disk.name() + " has a log replica that is not running");
+            }
+            if (!stateDisk.equals(Optional.of(disk)) && !StateDisk.isDiscarded(disk)) {
+                return Optional.of(disk.name() + " has unused state stores");
+            }
+        }
+        return members.stream()
+                .filter(name -> working.stream().map(Disk::name).noneMatch(name::equals))
+                .findFirst()
+                .map(name -> name + " is down");
+    }
+}

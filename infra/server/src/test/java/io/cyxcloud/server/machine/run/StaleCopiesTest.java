@@ -1,0 +1,63 @@
+package io.cyxcloud.server.machine.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.server.machine.core.MachineIdentity;
+import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.disk.DiskLabel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StaleCopiesTest {
+    private final MachineIdentity machine = new MachineIdentity(new UUID(0, 1), 1, new UUID(0, 2));
+    private final Disk first;
+    private final Disk second;
+
+    StaleCopiesTest(@TempDir Path directory) throws IOException {
+        first = new Disk(directory.resolve("1"), new DiskLabel(1, machine, 1, new UUID(1, 1)));
+        second = new Disk(directory.resolve("2"), new DiskLabel(1, machine, 2, new UUID(1, 2)));
+        Files.createDirectories(first.log());
+        Files.createDirectories(first.state());
+    }
+
+    @Test
+    void copiesInUseAreNotStale() {
+        assertThat(find(first, second)).isEmpty();
+    }
+
+    @Test
+    void anAbsentDiskMayHoldAnything() {
+        assertThat(find(first)).contains("m1-d2 is down");
+    }
+
+    @Test
+    void aReturnedDiskKeepsItsReplicaForAWhile() throws IOException {
+        Files.createDirectories(second.log());
+        assertThat(find(first, second)).contains("m1-d2 has a log replica that is not running");
+    }
+
+    @Test
+    void unusedStateCountsUntilItsDeletionIsComplete() throws IOException {
+        Files.createDirectories(second.state());
+        assertThat(find(first, second)).contains("m1-d2 has unused state stores");
+        Files.move(second.state(), second.state().resolveSibling("m1-d2.deleted"));
+        assertThat(find(first, second)).contains("m1-d2 has unused state stores");
+        StateDisk.discard(second);
+        assertThat(find(first, second)).isEmpty();
+    }
+
+    private Optional<String> find(Disk... working) {
+        return StaleCopies.find(
+                List.of(first.name(), second.name()),
+                List.of(working),
+                Set.of(first),
+                Optional.of(first));
+    }
+}
