@@ -3,6 +3,7 @@ package io.cyxcloud.events.log;
 import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +34,12 @@ public class StreamsClients extends DefaultKafkaClientSupplier {
 
     private static final Duration EVICTION_PERIOD = Duration.ofMillis(500);
 
+    /**
+     * The admin client of Kafka 4.2.2 checks its request timeout only when other work wakes it. A
+     * silent broker would otherwise delay a rebalance by a minute.
+     */
+    private static final int ADMIN_METADATA_AGE_MS = 5_000;
+
     private final Set<Consumer<?, ?>> members =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private final Set<String> transactionalIds = ConcurrentHashMap.newKeySet();
@@ -55,7 +62,9 @@ public class StreamsClients extends DefaultKafkaClientSupplier {
     @Override
     public Admin getAdmin(Map<String, Object> config) {
         adminConfig = config;
-        return new RetryingOffsetsAdmin(config);
+        Map<String, Object> all = new HashMap<>(config);
+        all.putIfAbsent("metadata.max.age.ms", ADMIN_METADATA_AGE_MS);
+        return new RetryingOffsetsAdmin(all);
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -216,6 +217,13 @@ public final class ReplicaServer {
                         && client.isRunning()
                         && client.leaderAndEpoch().leaderId().isPresent();
         broker.shutdown(hasQuorum ? HANDOVER_MAX : Duration.ZERO);
+    }
+
+    /**
+     * Ends the clients' connections after the handover. Repeat it while {@link #stopBroker} runs.
+     */
+    public void endConnections() {
+        Optional.ofNullable(broker.socketServer()).ifPresent(BrokerConnections::endStopping);
     }
 
     /** Stops the controller, after the broker. A leader waits up to 5 s for a successor. */

@@ -258,6 +258,7 @@ final class Replica implements ReplicaServer.Owner {
                 Thread broker = thread("broker").start(running::stopBroker);
                 while (broker.isAlive()) {
                     await(broker, deadlineNs);
+                    running.endConnections();
                 }
                 brokerStopped.countDown();
                 controllerMayStop.await();
