@@ -50,8 +50,15 @@ class Placements {
                     }
                 });
                 consumer.commitSync();
-            } while (!records.isEmpty());
+            } while (!records.isEmpty() || !isAtEnd(consumer));
         }
         bytes.forEach((node, sum) -> System.out.println(node + " " + sum));
+    }
+
+    /** A poll is also empty while the consumer is still joining its group. */
+    private static boolean isAtEnd(KafkaConsumer<?, ?> consumer) {
+        return consumer.groupMetadata().generationId() > 0
+                && consumer.assignment().stream()
+                        .allMatch(partition -> consumer.currentLag(partition).orElse(1) == 0);
     }
 }
