@@ -5,6 +5,7 @@ import re
 import shutil
 
 from clientchecks.harness import HOME, check, require, run, same_trees, sha256, skip
+from clientchecks.system.stores import eventually
 from clientchecks.system.tools import REGION, find_aws
 from clientchecks.testdata import BIG_MIB, PART_MIB, TREE_FILES
 
@@ -28,7 +29,14 @@ def readme_checks(data, endpoint, tree, big, work):
     def run_documented(command):
         here = command.replace("http://127.0.0.1:9000", endpoint).replace("~/objects", "data")
         keys = "unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY"  # as in a new terminal
-        run("bash", "-c", f"cd {directory} && {keys} && {here}", env={"PATH": path})
+
+        def attempt():
+            run("bash", "-c", f"cd {directory} && {keys} && {here}", env={"PATH": path})
+
+        if "cyxcloud status" in command:  # It fails while the server is too busy to respond in time.
+            eventually(attempt)
+        else:
+            attempt()
 
     require(len(commands) > 4, "too few commands found in the README section")
     for command in commands:

@@ -11,9 +11,11 @@ import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -325,7 +327,19 @@ class UserIT {
      * Checks that the secret appears in plaintext in neither the identity topics nor the identity
      * state store.
      */
-    private void assertSecretEncrypted(User user) throws IOException {
+    private void assertSecretEncrypted(User user) {
+        // The server replaces and deletes files during the walk.
+        String stored =
+                Awaitility.await("a stable listing")
+                        .atMost(PROPAGATION_TIMEOUT)
+                        .ignoreExceptionsMatching(e ->
+                                e instanceof NoSuchFileException
+                                        || e instanceof UncheckedIOException)
+                        .until(this::readIdentityFiles, _ -> true);
+        assertThat(stored).contains(user.accessKey()).doesNotContain(user.secret());
+    }
+
+    private String readIdentityFiles() throws IOException {
         StringBuilder stored = new StringBuilder();
         try (Stream<Path> files = Files.walk(data)) {
             for (Path file :
@@ -335,6 +349,6 @@ class UserIT {
                 stored.append(Files.readString(file, StandardCharsets.ISO_8859_1));
             }
         }
-        assertThat(stored).contains(user.accessKey()).doesNotContain(user.secret());
+        return stored.toString();
     }
 }

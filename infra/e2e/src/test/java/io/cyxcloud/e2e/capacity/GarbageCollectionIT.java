@@ -68,7 +68,7 @@ class GarbageCollectionIT {
             Awaitility.await("garbage is collected")
                     .atMost(COLLECTION_TIMEOUT)
                     .pollInterval(Duration.ofSeconds(1))
-                    .until(garbage::isCollected);
+                    .until(() -> garbage.isCollected() && !garbage.keys().contains("cut"));
             garbage.assertNothingLiveWasDeleted();
             for (String key : objects.keys()) {
                 int size = key.equals("o1") ? 100 : size(key);

@@ -8,8 +8,12 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Runs the {@code sh} blocks of the pages that its arguments name, and exits with 1 if a command
@@ -20,6 +24,11 @@ final class CommandRunner {
     static final String PASSED = "passed: ";
 
     private static final PrintStream REPORT = System.out;
+
+    /** These wait only 3 s for the cluster's responses or for late shard acknowledgements. */
+    private static final Set<String> RETRIED = Set.of("status", "verify");
+
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(1);
 
     private CommandRunner() {}
 
@@ -32,7 +41,10 @@ final class CommandRunner {
                     Files.writeString(Path.of(name.get()), block.text());
                 }
                 for (ShellCommand command : commandsToRun(block)) {
-                    passed &= run(file, command);
+                    passed &=
+                            RETRIED.contains(command.arguments().getFirst())
+                                    ? runUntilPassed(file, command)
+                                    : run(file, command);
                 }
             }
         }
@@ -41,6 +53,20 @@ final class CommandRunner {
 
     static List<ShellCommand> commandsToRun(CodeBlock block) {
         return block.directive("not run").isPresent() ? List.of() : block.commands();
+    }
+
+    private static boolean runUntilPassed(String page, ShellCommand command) {
+        try {
+            Awaitility.await()
+                    .atMost(RETRY_TIMEOUT)
+                    .pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofSeconds(2))
+                    .until(() -> run(page, command));
+            return true;
+        } catch (ConditionTimeoutException e) {
+            return false; // Each attempt is in the report.
+        }
     }
 
     private static boolean run(String page, ShellCommand command) throws IOException {

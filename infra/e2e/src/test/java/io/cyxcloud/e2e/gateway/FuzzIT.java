@@ -56,7 +56,7 @@ class FuzzIT {
     private final S3AsyncClient s3;
     private final GatewayMetricsProbe metrics;
 
-    FuzzIT(MachineCluster cluster, S3AsyncClient s3) throws IOException {
+    FuzzIT(MachineCluster cluster, S3AsyncClient s3) {
         this.cluster = cluster;
         this.s3 = s3;
         this.metrics = new GatewayMetricsProbe(cluster);

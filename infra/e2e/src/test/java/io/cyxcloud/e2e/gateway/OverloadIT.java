@@ -45,7 +45,7 @@ class OverloadIT {
     private final GatewayMetricsProbe metrics;
     private final RawSigner signer;
 
-    OverloadIT(MachineCluster cluster, TestBucketClient objects) throws IOException {
+    OverloadIT(MachineCluster cluster, TestBucketClient objects) {
         this.cluster = cluster;
         this.objects = objects;
         this.bucket = objects.name();

@@ -31,7 +31,7 @@ import org.awaitility.Awaitility;
  * its disks with the log.
  */
 final class AuditScenario {
-    /** With this setting, a node first reconciles 14 s after it starts and reports 5 s later. */
+    /** With this setting, a node first reports a reconciliation 12 to 19 s after it starts. */
     static final String SETTING = "node.reconcileEvery=56s";
 
     private static final String NODE = "dc2-n2";

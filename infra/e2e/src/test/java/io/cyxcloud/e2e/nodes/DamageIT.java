@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
+import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
@@ -39,6 +40,9 @@ class DamageIT {
     /** A byte within the payload of the first record of a segment. */
     private static final long PAYLOAD_BYTE = 50_000;
 
+    /** Three data shards and one parity shard. A read would not notice damaged parity alone. */
+    private static final List<Integer> DAMAGED_INDEXES = List.of(0, 1, 2, 13);
+
     @Test
     void flippedBytesAreServedFromParityReportedAndRepaired(@TempDir Path directory)
             throws Exception {
@@ -57,11 +61,12 @@ class DamageIT {
             KafkaAccess log = cluster.kafka();
             Awaitility.await("all shards stored")
                     .atMost(Duration.ofSeconds(30))
-                    .until(() ->
-                            count(log, Topics.SHARD_EVENTS, ShardEvent.ShardStored.class) == 14);
+                    .until(() -> count(log, Topics.SHARD_EVENTS, ShardStored.class) == 14);
 
-            for (String node : cluster.nodeNames().subList(0, 4)) {
-                flip(segment(cluster.nodeDirectory(node)), PAYLOAD_BYTE);
+            for (ShardStored stored : found(log, Topics.SHARD_EVENTS, ShardStored.class)) {
+                if (DAMAGED_INDEXES.contains(stored.shard().index())) {
+                    flip(segment(cluster.nodeDirectory(stored.node().value())), PAYLOAD_BYTE);
+                }
             }
             for (int round = 0; round < 3; round++) {
                 assertThat(objects.get("victim"))

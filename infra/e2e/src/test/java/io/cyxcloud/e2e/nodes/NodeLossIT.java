@@ -153,7 +153,12 @@ class NodeLossIT {
         long stoppedAgainMs = System.currentTimeMillis();
         cluster.stop("dc1-n3");
         readAll(objects);
-        chunkEvents.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
+        // The chunks may be complete again already, if the reads outlasted the grace period.
+        Awaitility.await("a repair")
+                .atMost(TestServer.WAIT_MAX)
+                .until(() ->
+                        chunkEvents.repairs(chunks).stream()
+                                .anyMatch(command -> command.atMs() >= stoppedAgainMs));
         chunkEvents.await(
                 chunks, "fully redundant without the node", ChunkComplete.class::isInstance);
         cluster.awaitHealthy(13);

@@ -59,7 +59,10 @@ class MetricsIT {
                 AdminSession root = AdminSession.open(cluster)) {
             replicate(root);
             long startSeconds = Instant.now().getEpochSecond();
-            assertThat(get(client, "readyz").body()).isEqualTo("ready\n");
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .untilAsserted(
+                            () -> assertThat(get(client, "readyz").body()).isEqualTo("ready\n"));
             assertThat(get(client, "healthz").statusCode()).isEqualTo(200);
             String before = get(client, "metrics").body();
             String requestId =

@@ -8,6 +8,7 @@ import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.opentelemetry.proto.trace.v1.Span;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -44,18 +45,37 @@ class TracingIT {
                         .join()
                         .responseMetadata()
                         .requestId();
-        String get =
-                s3.getObject(b -> b.bucket(bucket).key(KEY), AsyncResponseTransformer.toBytes())
-                        .join()
-                        .response()
-                        .responseMetadata()
-                        .requestId();
         Awaitility.await()
                 .atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertTrace(put, "put_object", "FindObjectOutcome", "shard put", SHARDS));
+
+        // A GET that meets a slow or missing shard reads the nodes twice, so try several.
+        List<String> gets = new ArrayList<>();
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> {
-                    assertTrace(put, "put_object", "FindObjectOutcome", "shard put", SHARDS);
-                    assertTrace(get, "get_object", "FindObject", "shard get", DATA_SHARDS);
+                    gets.add(sendGet());
+                    assertThat(gets)
+                            .anySatisfy(get ->
+                                    assertTrace(
+                                            get,
+                                            "get_object",
+                                            "FindObject",
+                                            "shard get",
+                                            DATA_SHARDS));
                 });
+    }
+
+    /** Returns the request id. */
+    private String sendGet() {
+        return s3.getObject(b -> b.bucket(bucket).key(KEY), AsyncResponseTransformer.toBytes())
+                .join()
+                .response()
+                .responseMetadata()
+                .requestId();
     }
 
     private void assertTrace(

@@ -95,14 +95,19 @@ class LogExportIT {
         };
         Thread export = Thread.ofPlatform().start(() -> Commands.run(output, follow));
         try {
-            await().atMost(STEP_TIMEOUT).until(() -> output.toString().contains("step 1:"));
+            await().atMost(STEP_TIMEOUT).until(() -> completeStepCount(output) >= 1);
             bucket.put("written", new byte[1]);
-            await().atMost(STEP_TIMEOUT).until(() -> output.toString().contains("step 2:"));
+            await().atMost(STEP_TIMEOUT).until(() -> completeStepCount(output) >= 2);
         } finally {
             export.interrupt();
             assertThat(export.join(STEP_TIMEOUT)).as("%s", output).isTrue();
         }
         BackupStore followed = new DirectoryBackupStore(directory.resolve("followed"));
         assertThat(RestorePlanner.choose(followed, null, _ -> {}).steps()).hasSizeGreaterThan(1);
+    }
+
+    /** The log of earlier tests may need several steps, and only the last can be restored. */
+    private static long completeStepCount(StringWriter output) {
+        return output.toString().lines().filter(line -> line.contains("complete as of")).count();
     }
 }

@@ -58,7 +58,14 @@ final class ProjectionScenario {
     }
 
     /** Runs every example query. Those about data that every cluster has must return rows. */
-    void runExampleQueries() throws Exception {
+    void runExampleQueries() {
+        // The other topics may be behind the object events.
+        Awaitility.await("the example queries")
+                .atMost(CATCH_UP_TIMEOUT)
+                .untilAsserted(this::assertExampleQueriesReturnRows);
+    }
+
+    private void assertExampleQueriesReturnRows() throws IOException, SQLException {
         List<String> empty = new ArrayList<>();
         for (String text : Files.readString(EXAMPLES.resolve("queries.sql")).split(";\n", -1)) {
             if (!text.isBlank() && query(text).isEmpty()) {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
@@ -134,9 +135,14 @@ class NotificationIT {
                         kafka.with(Map.of("auto.offset.reset", "earliest")),
                         new StringDeserializer(),
                         new StringDeserializer())) {
-            await().atMost(DELIVERY_TIMEOUT).until(() -> consumer.listTopics().containsKey(TOPIC));
+            // A second request could reach a broker that does not know the new topic yet.
+            List<PartitionInfo> partitions =
+                    await().atMost(DELIVERY_TIMEOUT)
+                            .until(
+                                    () -> consumer.listTopics().getOrDefault(TOPIC, List.of()),
+                                    found -> !found.isEmpty());
             consumer.assign(
-                    consumer.partitionsFor(TOPIC).stream()
+                    partitions.stream()
                             .map(p -> new TopicPartition(p.topic(), p.partition()))
                             .toList());
             List<String> events = new ArrayList<>();

@@ -10,6 +10,7 @@ import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.run.Machine;
 import io.cyxcloud.server.machine.run.MachineOptions;
 import io.cyxcloud.server.machine.run.Recovery;
+import io.cyxcloud.testkit.FileDamage;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestInstallation;
 import io.cyxcloud.testkit.cluster.TestPorts;
@@ -64,6 +65,7 @@ class DamagedLogIT {
             server.awaitReady();
             objects.createBucket();
             Map<String, Integer> sizes = new HashMap<>(put(objects, 0, 16));
+            Path segment = segmentWithCommands(disk);
             var _ = server.output("log", "checkpoint");
             sizes.putAll(put(objects, 8, 24));
             for (String key : List.of("key-0", "key-1", "key-8", "key-23")) {
@@ -71,7 +73,6 @@ class DamagedLogIT {
                 sizes.remove(key);
             }
             server.kill();
-            Path segment = disk.resolve("log/m1-d1/cyx.object-commands-0/%020d.log".formatted(0));
             byte[] bytes = Files.readAllBytes(segment);
             bytes[DefaultRecordBatch.RECORD_BATCH_OVERHEAD] ^= 1;
             Files.write(segment, bytes);
@@ -95,6 +96,7 @@ class DamagedLogIT {
             server.awaitReady();
             assertThat(server.output()).doesNotContain("address has changed");
             assertThat(objects.keys()).containsExactlyInAnyOrderElementsOf(sizes.keySet());
+            assertThat(server.output("object", "history", BUCKET, "key-23")).contains("deleted");
             sizes.forEach((key, size) ->
                     assertThat(objects.get(key))
                             .as(key)
@@ -147,6 +149,15 @@ class DamagedLogIT {
             machine.startEmptyLog(
                     new Recovery(List.of(Disk.in(disk).orElseThrow()), List.of(), true));
         }
+    }
+
+    /** The bucket's random id selects the partitions, so any one of them may be empty. */
+    private static Path segmentWithCommands(Path disk) {
+        return FileDamage.filesIn(disk.resolve("log/m1-d1")).stream()
+                .filter(file -> file.toString().matches(".*/cyx\\.object-commands-\\d+/0+\\.log"))
+                .filter(file -> file.toFile().length() > 0)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Writes objects that stay in the log and objects with shards, and returns their sizes. */

@@ -32,6 +32,7 @@ class RandomFaultsIT {
                             : List.of(faults.split(","));
             harness.start();
             harness.cluster().sampleReadBacks();
+            boolean isAudited = false;
             for (String item : items) {
                 String[] parts = item.split("@", 2);
                 Fault fault = Fault.valueOf(parts[0]);
@@ -40,11 +41,14 @@ class RandomFaultsIT {
                 } else {
                     harness.inject(fault, harness.victim(Integer.parseInt(parts[1])));
                 }
-                if (fault.damagesShards()) {
+                isAudited = fault.damagesShards();
+                if (isAudited) {
                     harness.audit();
                 }
             }
-            harness.audit();
+            if (!isAudited) {
+                harness.audit();
+            }
             harness.finish();
             ServerFaultsIT.findsPlantedDefects(harness);
         }

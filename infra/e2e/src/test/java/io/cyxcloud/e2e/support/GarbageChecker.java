@@ -63,6 +63,11 @@ public final class GarbageChecker {
                 .anyMatch(shard -> !committed.contains(shard.chunk().stream()));
     }
 
+    /** Returns the keys that existed at the last check. The events lag behind S3's responses. */
+    public Set<String> keys() {
+        return Set.copyOf(needed.keySet());
+    }
+
     public void assertNothingLiveWasDeleted() {
         assertThat(deleted).isNotEmpty().doesNotContainAnyElementsOf(live());
     }

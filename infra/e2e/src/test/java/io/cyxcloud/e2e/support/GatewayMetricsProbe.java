@@ -3,6 +3,8 @@ package io.cyxcloud.e2e.support;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.server.config.sections.IngestSection;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.MachineCluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,10 +24,13 @@ public final class GatewayMetricsProbe {
     private final String address;
     private final double freeBytes;
 
-    /** Records the baseline. The gateway must be idle. */
-    public GatewayMetricsProbe(MachineCluster cluster) throws IOException {
+    public GatewayMetricsProbe(MachineCluster cluster) {
         this.address = "http://" + cluster.metricsAddress() + "/metrics";
-        this.freeBytes = value(FREE);
+        // A sample would miss the memory that late shard writes and background work still hold.
+        this.freeBytes =
+                (double)
+                        IngestSection.bytesInFlightMax(
+                                cluster.configuration(PeerRole.OPERATOR).load().ingest());
     }
 
     /** Returns the number of InternalError responses so far, whether or not a client saw them. */
