@@ -1,12 +1,15 @@
 package io.cyxcloud.server.broker;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.channels.SocketChannel;
+import java.util.Queue;
 import kafka.network.Acceptor;
 import kafka.network.Processor;
 import kafka.network.SocketServer;
 import org.apache.kafka.common.network.KafkaChannel;
 import org.apache.kafka.common.network.Selector;
+import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.jdk.javaapi.CollectionConverters;
@@ -27,6 +30,7 @@ final class BrokerConnections {
             for (Acceptor acceptor : server.dataPlaneAcceptors().values()) {
                 for (Processor processor : CollectionConverters.asJava(acceptor.processors())) {
                     if (!processor.shouldRun().get()) {
+                        closeQueued(processor);
                         end(processor.selector());
                     }
                 }
@@ -34,6 +38,24 @@ final class BrokerConnections {
         } catch (RuntimeException e) {
             LOG.debug("a network thread is closing its connections itself", e);
         }
+    }
+
+    /** A full queue blocks the acceptor, which then neither serves its port nor frees it. */
+    private static void closeQueued(Processor processor) {
+        try {
+            Queue<?> queue = (Queue<?>) queueField().get(processor);
+            while (queue.poll() instanceof SocketChannel accepted) {
+                Utils.closeQuietly(accepted, "a queued connection");
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("unsupported version of Kafka", e);
+        }
+    }
+
+    static Field queueField() throws NoSuchFieldException {
+        Field field = Processor.class.getDeclaredField("newConnections");
+        field.setAccessible(true);
+        return field;
     }
 
     /** Only shuts the sockets down, because their thread may resume and owns everything else. */

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.network.PlaintextChannelBuilder;
@@ -19,6 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 class BrokerConnectionsTest {
+    @Test
+    void kafkaKeepsAcceptedConnectionsInAThreadSafeQueue() throws NoSuchFieldException {
+        assertThat(BrokerConnections.queueField().getType()).isAssignableTo(BlockingQueue.class);
+    }
+
     @Test
     @Timeout(60)
     void aClientSeesTheEndAlthoughNoThreadPollsTheSelector() throws IOException {
