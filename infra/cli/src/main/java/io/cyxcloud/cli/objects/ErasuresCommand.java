@@ -94,7 +94,7 @@ public final class ErasuresCommand {
                     String name)
             throws IOException, InterruptedException {
         var _ = admin.call(ErasureApi.FORGET, new ErasureApi.Instance(name));
-        print("erasures no longer wait for " + name);
+        print("erasures no longer wait for " + name + ", unless it is running or starts again");
         return 0;
     }
 

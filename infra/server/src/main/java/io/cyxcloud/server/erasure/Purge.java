@@ -7,6 +7,7 @@ import io.cyxcloud.events.query.MetadataResponse.ErasuresResponse;
 import io.cyxcloud.ingest.pack.PackStore;
 import io.cyxcloud.server.checkpoint.Checkpointer;
 import io.cyxcloud.server.erasure.core.InstanceNames;
+import io.cyxcloud.server.erasure.core.RemnantReport;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -177,10 +178,7 @@ final class Purge implements AutoCloseable {
         List<String> names =
                 state.unpurged(storeRequestOffset).stream().map(InstanceNames::shown).toList();
         return waitIf(
-                !names.isEmpty(),
-                ("%s to purge the state stores, with all disks working or removed ('cyxcloud erasures forget'"
-                                + " skips an instance that is gone)")
-                        .formatted(String.join(", ", names)));
+                !names.isEmpty(), RemnantReport.describeInstances(names, context.map().get()));
     }
 
     private Optional<String> complete() throws InterruptedException {

@@ -5,6 +5,7 @@ import io.cyxcloud.events.query.RemnantKind;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Describes the streams that a purge waits for. */
+/** Describes the streams and instances that a purge waits for. */
 public final class RemnantReport {
     private static final int NODES_SHOWN_MAX = 5;
 
@@ -57,6 +58,25 @@ public final class RemnantReport {
             case RETAINED -> "the release of unused streams (%d)".formatted(count);
             case DELETING -> "shards to be deleted on " + nodes(remnants, map);
         };
+    }
+
+    /** Like {@link #describe(Collection, ClusterMap)}, for instances that have yet to purge. */
+    public static String describeInstances(List<String> names, ClusterMap map) {
+        List<String> downDisks =
+                map.nodes().stream()
+                        .map(NodeInfo::id)
+                        .filter(node -> !isUp(node, map) && !isRemoved(node, map))
+                        .map(NodeId::value)
+                        .filter(node ->
+                                names.stream().anyMatch(name -> node.startsWith(name + "-d")))
+                        .sorted()
+                        .toList();
+        String waiting = String.join(", ", names) + " to purge the state stores";
+        return downDisks.isEmpty()
+                ? waiting + " ('cyxcloud erasures forget' skips an instance whose disk is gone)"
+                : waiting
+                        + ", and for %s to return or be removed ('cyxcloud machine remove --lost')"
+                                .formatted(String.join(", ", downDisks));
     }
 
     /** Lists the nodes that are down first, because they are the ones that need an operator. */

@@ -79,6 +79,20 @@ class PurgeDecisionsTest {
     }
 
     @Test
+    void theWaitForAServerNamesItsFailedDisk() {
+        var map =
+                new ClusterMap(
+                        1,
+                        List.of(
+                                disk("m1-d1", false),
+                                node("m1-d2", NodeHealth.FAILED, null),
+                                disk("m1-d3", true)));
+        assertThat(RemnantReport.describeInstances(List.of("m1"), map))
+                .contains("for m1-d2 to return");
+        assertThat(RemnantReport.describeInstances(List.of("m2"), map)).contains("erasures forget");
+    }
+
+    @Test
     void aRemovedMachineIsNamedUntilItsInstanceIsForgotten() {
         PurgeState state = PurgeState.INITIAL;
         for (String machine : List.of("m1", "m2", "m3")) {
