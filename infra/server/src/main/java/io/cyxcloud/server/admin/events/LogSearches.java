@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
@@ -25,6 +24,10 @@ import org.apache.kafka.common.KafkaException;
 public final class LogSearches {
     /** Each search has a consumer and a window of events in memory. */
     private static final int RUNNING_MAX = 4;
+
+    interface Search<T> {
+        T apply(KafkaAccess kafka) throws InterruptedException;
+    }
 
     private final KafkaAccess history;
     private final Semaphore running = new Semaphore(RUNNING_MAX, true);
@@ -44,7 +47,7 @@ public final class LogSearches {
      *
      * @throws AdminException if too many are running, or the log cannot be read
      */
-    <T> T run(Function<KafkaAccess, T> search) throws InterruptedException {
+    <T> T run(Search<T> search) throws InterruptedException {
         if (!running.tryAcquire(10, TimeUnit.SECONDS)) {
             throw AdminException.unavailable("too many searches are running; try again");
         }
@@ -64,9 +67,9 @@ public final class LogSearches {
      */
     public long readLatestObjectEvents(long fromMs, long toMs, ObjLongConsumer<ObjectEvent> sink)
             throws InterruptedException {
-        FoldCommits.awaitEvents(history, AggregateKind.OBJECTS);
         EventFilter filter = new EventFilter(Set.of(Topics.OBJECT_EVENTS.baseName()), Set.of());
         return run(kafka -> {
+            FoldCommits.awaitEvents(kafka, AggregateKind.OBJECTS);
             try (LogSource source = new LogSource(kafka, filter)) {
                 long startMs = EventSearch.boundary(source, toMs, fromMs);
                 source.read(
@@ -91,10 +94,10 @@ public final class LogSearches {
     public List<Topic<?>> readKeys(
             List<Topic<?>> topics, long sinceMs, Set<Bytes> keys, Consumer<EventFeed.Entry> sink)
             throws InterruptedException {
-        if (topics.contains(Topics.OBJECT_EVENTS)) {
-            FoldCommits.awaitEvents(history, AggregateKind.OBJECTS);
-        }
         return run(kafka -> {
+            if (topics.contains(Topics.OBJECT_EVENTS)) {
+                FoldCommits.awaitEvents(kafka, AggregateKind.OBJECTS);
+            }
             EventFeed feed =
                     new EventFeed(
                             kafka,
