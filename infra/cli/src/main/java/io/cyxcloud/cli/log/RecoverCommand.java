@@ -139,7 +139,7 @@ public final class RecoverCommand implements Callable<Integer> {
         if (OwnAddress.isOwn(self.address())) { // the server may have been restricted to it
             settings = settings.setIfAbsent("server.address", self.address());
         }
-        MachineOptions options = new MachineOptions(settings, own, "", "", false, System.getenv());
+        MachineOptions options = MachineOptions.of(settings, own);
         try (Machine machine = Machine.open(options, this::progress, this::progress)) {
             Recovery recovery = new Recovery(disks, lost, isDamaged);
             machine.checkRecovery(recovery);

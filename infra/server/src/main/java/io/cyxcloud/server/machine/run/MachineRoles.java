@@ -228,10 +228,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
             state = stateDisk.choose(disks.healthy());
         }
         MachineEntry self = roster.self();
-        List<DiskName> members =
-                self.memberDisks().stream()
-                        .map(disk -> new DiskName(self.number(), disk.number()))
-                        .toList();
+        List<DiskName> members = self.memberDisks().stream().map(self::nameOf).toList();
         return StaleCopies.find(members, disks.healthy(), log.servingDisks(), state);
     }
 
