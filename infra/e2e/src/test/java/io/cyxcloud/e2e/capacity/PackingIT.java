@@ -5,22 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
-import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.PackShape;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.Metadata;
-import io.cyxcloud.placement.client.RemoteMetadata;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
-import io.cyxcloud.testkit.cluster.SeparateRoles;
-import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,49 +70,35 @@ class PackingIT {
     /** The keys of the first case that still exist, smallest objects first. */
     private final List<String> stored = new ArrayList<>();
 
-    private final List<String> running = new ArrayList<>();
-    private Path data;
-    private SeparateRoles cluster;
+    private MachineCluster cluster;
     private TestBucketClient objects;
     private S3AsyncClient s3;
-    private EventLog log;
+    private ProcessContext context;
     private Metadata metadata;
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
-        data = directory.resolve("data");
+        Path data = directory.resolve("data");
         cluster =
-                SeparateRoles.start(
+                MachineCluster.start(
                         data,
-                        Layout.FOUR_DATACENTERS,
+                        14,
                         "ingest.packAfter=1s",
                         "ingest.packEvery=500ms",
                         "placement.horizon=2s",
-                        "repair.grace=1s",
-                        "cluster.regions=eu-test-1=dc1+dc2");
+                        "repair.grace=1s");
         objects = new TestBucketClient(cluster, BUCKET, 4);
         s3 = objects.client();
         objects.createBucket();
-        running.addAll(cluster.nodeNames());
-        CyxConfig gateway = cluster.configuration(PeerRole.GATEWAY).load();
-        log = new EventLog(cluster.kafka(), "it", EventLog.Limits.LOW_LATENCY);
-
-        metadata =
-                RemoteMetadata.connect(
-                        ProcessContext.instances(gateway),
-                        new TlsFiles(
-                                gateway.tls().certificate(),
-                                gateway.tls().key(),
-                                gateway.tls().authority()),
-                        log,
-                        Duration.ofMinutes(1));
+        CyxConfig config = cluster.configuration(PeerRole.OPERATOR).load();
+        context = ProcessContext.connect(config, false, _ -> {});
+        metadata = context.metadata(config);
     }
 
     @AfterAll
     void stop() throws IOException {
         objects.close();
-        metadata.close();
-        log.close();
+        context.close();
         cluster.close();
     }
 
@@ -252,29 +234,6 @@ class PackingIT {
 
     @Test
     @Order(4)
-    void packsStayInTheirRegionWhenTheyAreMerged() {
-        s3.createBucket(b ->
-                        b.bucket("bound")
-                                .createBucketConfiguration(c -> c.locationConstraint("eu-test-1")))
-                .join();
-        try (TestBucketClient bound = new TestBucketClient(cluster, "bound", 4)) {
-            bound.put("a", 1, "COMPACT");
-            assertThat(packed("bound", "a").shape().datacenters()).containsExactly("dc1", "dc2");
-            bound.put("b", 2, "COMPACT");
-
-            await("the merge")
-                    .until(() -> packed("bound", "a").pack().equals(packed("bound", "b").pack()));
-
-            assertThat(location(packed("bound", "a")).shards())
-                    .hasSize(6)
-                    .allMatch(shard -> shard.node().value().matches("dc[12]-.*"));
-            assertThat(bound.get("a")).isEqualTo(content("a", 1));
-            assertThat(bound.get("b")).isEqualTo(content("b", 2));
-        }
-    }
-
-    @Test
-    @Order(5)
     void aLostShardOfAPackIsServedFromParityAndRepaired() throws Exception {
         String key = "500000/compact";
         objects.put(key, size(key), "COMPACT");
@@ -282,8 +241,7 @@ class PackingIT {
         await("all shards").until(() -> holders(body, 0).size() == 1);
         NodeId victim = holders(body, 0).getFirst();
 
-        cluster.stop(victim.value());
-        running.remove(victim.value());
+        var _ = cluster.pull(cluster.disks().get(cluster.nodeNames().indexOf(victim.value())));
 
         assertIntact(key);
         await("the repair")
@@ -292,23 +250,19 @@ class PackingIT {
     }
 
     @Test
-    @Order(6)
+    @Order(5)
     void salvageRecoversTheNewestVersionFromPacksAlone(@TempDir Path scratch) throws Exception {
         objects.put("twice", 1_000);
         await("the first version to be packed").untilAsserted(() -> packed(BUCKET, "twice"));
         objects.put("twice", 30_000);
-        cluster.stop("gateway");
-        cluster.stop("repair");
-        for (String node : running) {
-            cluster.stop(node);
-        }
+        cluster.close();
         Path key = Files.write(scratch.resolve("customer.key"), CUSTOMER_KEY);
         Path restored = scratch.resolve("restored");
 
         String output =
                 Commands.output(
                         "salvage",
-                        data.resolve("nodes").toString(),
+                        cluster.directory().toString(),
                         "--to",
                         restored.toString(),
                         "--key-file",
@@ -327,7 +281,8 @@ class PackingIT {
             assertThat(Files.readAllBytes(bucket.resolve(name)))
                     .isEqualTo(content(name, size(name)));
         }
-        assertThat(restored.resolve("bound/b")).hasBinaryContent(content("b", 2));
+        assertThat(bucket.resolve("500000/compact"))
+                .hasBinaryContent(content("500000/compact", 500_000));
     }
 
     private List<NodeId> holders(Packed body, int index) {

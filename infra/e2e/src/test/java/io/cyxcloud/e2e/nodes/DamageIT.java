@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks that a corrupt shard is never served, is reported, and is rebuilt, and that the repair is
- * traced.
+ * traced. Regional packs share its cluster, because they need datacenters too.
  */
 @Tag("faults")
 @Tag("concurrent")
@@ -53,6 +53,8 @@ class DamageIT {
                                 data,
                                 Layout.FOUR_DATACENTERS,
                                 AuditScenario.SETTING,
+                                RegionScenario.SETTING,
+                                "ingest.packAfter=1s",
                                 "traces.endpoint=" + collector.endpoint(),
                                 "traces.perMillion=1000000");
                 TestBucketClient objects = new TestBucketClient(cluster, "damage")) {
@@ -88,6 +90,10 @@ class DamageIT {
             assertThat(count(log, Topics.SHARD_EVENTS, ShardCorrupt.class))
                     .isGreaterThanOrEqualTo(4);
             audit.run(objects);
+
+            try (RegionScenario region = new RegionScenario(cluster)) {
+                region.assertMergedPacksStayInRegion(cluster);
+            }
         }
     }
 

@@ -3,14 +3,23 @@ package io.cyxcloud.e2e.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
+import io.cyxcloud.events.object.ObjectBody.Packed;
+import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.testkit.cluster.TestServer;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /** Tests a bucket whose region consists of two of the datacenters. */
@@ -57,6 +66,32 @@ final class RegionScenario implements AutoCloseable {
                                 .destinationKey("copy")
                                 .storageClass("COMPACT"))
                 .join();
+    }
+
+    /**
+     * Creates the regional bucket, and has two packs merged. It needs a short {@code packAfter}.
+     */
+    void assertMergedPacksStayInRegion(TestCluster cluster) throws Exception {
+        create(REGION);
+        objects.put("a", 1, "COMPACT");
+        objects.put("b", 2, "COMPACT");
+        CyxConfig config = cluster.configuration(PeerRole.OPERATOR).load();
+        try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
+            Metadata metadata = context.metadata(config);
+            BucketId id = metadata.resolve(BUCKET).orElseThrow().bucket();
+            Function<String, Packed> body =
+                    key -> (Packed) metadata.object(id, key).orElseThrow().version().body();
+            Awaitility.await("the merge")
+                    .atMost(TestServer.WAIT_MAX)
+                    .until(() -> body.apply("a").pack().equals(body.apply("b").pack()));
+
+            assertThat(body.apply("a").shape().datacenters()).containsExactly("dc1", "dc2");
+            assertThat(metadata.chunks(body.apply("a").pack(), 0, 1).getFirst().shards())
+                    .hasSize(6)
+                    .allMatch(shard -> shard.node().value().matches("dc[12]-.*"));
+        }
+        assertThat(objects.get("a")).isEqualTo(TestBucketClient.content("a", 1));
+        assertThat(objects.get("b")).isEqualTo(TestBucketClient.content("b", 2));
     }
 
     private void create(String region) {
