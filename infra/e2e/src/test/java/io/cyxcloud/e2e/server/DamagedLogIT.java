@@ -1,20 +1,28 @@
 package io.cyxcloud.e2e.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.e2e.support.ShortLivedJvmFlags;
+import io.cyxcloud.placement.integrity.DerivedTopics;
+import io.cyxcloud.placement.server.PlacementService;
+import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.machine.core.PortBlock;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.run.Machine;
 import io.cyxcloud.server.machine.run.MachineOptions;
 import io.cyxcloud.server.machine.run.Recovery;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.FileDamage;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestInstallation;
 import io.cyxcloud.testkit.cluster.TestPorts;
 import io.cyxcloud.testkit.cluster.TestServer;
+import io.cyxcloud.tools.reconcile.LogReconciliation;
+import io.cyxcloud.tools.restore.NodeBackup;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +30,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.record.DefaultRecordBatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,6 +106,7 @@ class DamagedLogIT {
             server.start(options);
             server.awaitReady();
             assertThat(server.output()).doesNotContain("address has changed");
+            crashDuringAReconciliation(server, options);
             assertThat(objects.keys()).containsExactlyInAnyOrderElementsOf(sizes.keySet());
             assertThat(server.output("object", "history", BUCKET, "key-23")).contains("deleted");
             sizes.forEach((key, size) ->
@@ -149,6 +161,37 @@ class DamagedLogIT {
             machine.startEmptyLog(
                     new Recovery(List.of(Disk.in(disk).orElseThrow()), List.of(), true));
         }
+    }
+
+    /** Kills the server when the derived topics are deleted, and runs the command again. */
+    private static void crashDuringAReconciliation(TestServer server, List<String> options)
+            throws Exception {
+        ConfigLoader settings = new ConfigLoader();
+        server.local().configure(settings, PeerRole.OPERATOR);
+        CyxConfig config = settings.load();
+        Consumer<String> crash =
+                step -> {
+                    if (step.equals("replacing the derived topics")) {
+                        throw new CancellationException();
+                    }
+                };
+        try (var reconciliation = new LogReconciliation(config.kafka(), crash);
+                NodeBackup backup = NodeBackup.ofCluster(config);
+                Admin admin = Admin.create(BrokerLink.access(config.kafka()).with(Map.of()))) {
+            assertThatThrownBy(() -> reconciliation.run(backup))
+                    .isInstanceOf(CancellationException.class);
+            admin.deleteTopics(DerivedTopics.names(PlacementService.applicationId())).all().get();
+        }
+        server.kill();
+
+        server.start(options);
+        await().atMost(TestServer.WAIT_MAX)
+                .untilAsserted(() ->
+                        assertThat(server.run("status").output())
+                                .contains("UNAVAILABLE", "log reconcile"));
+        Path report = server.disks().getFirst().resolveSibling("lost.jsonl");
+        TestServer.report(server.output("log", "reconcile", "--yes", "--report=" + report));
+        server.awaitReady();
     }
 
     /** The bucket's random id selects the partitions, so any one of them may be empty. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.server.config.ConfigKey;
+import io.cyxcloud.server.machine.run.LocalServer;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
@@ -101,6 +102,14 @@ public final class TestServer implements AutoCloseable {
     /** Returns the latest server process. */
     public ProcessHandle process() {
         return Objects.requireNonNull(process).toHandle();
+    }
+
+    /** Finds the running server as a command on its machine does. */
+    public LocalServer local() {
+        return LocalServer.ofDisk(
+                        Map.of("XDG_RUNTIME_DIR", directory.resolve("run").toString()),
+                        disks.getFirst())
+                .orElseThrow();
     }
 
     /** Removes what a reboot removes. The server must have ended. */
