@@ -6,10 +6,12 @@ import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -26,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A broker's data directory. It is formatted if it has {@code meta.properties}, which is written
- * last and deleted first. All methods block, and need a broker that is not running.
+ * last and deleted first. All methods block, and need a stopped broker unless they say otherwise.
  */
 public record BrokerDirectory(Path path) {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerDirectory.class);
@@ -149,6 +151,29 @@ public record BrokerDirectory(Path path) {
             DurableFiles.syncTree(path);
         }
         return formatted;
+    }
+
+    /**
+     * Kafka 4.2.2 only renames the partitions that were taken from a broker while it was down. They
+     * would keep their space, and the records of erased objects, for ever. Call it once the broker
+     * has started.
+     */
+    void deleteStrayPartitions() throws IOException {
+        try (var strays = Files.newDirectoryStream(path, "*-stray")) {
+            for (Path stray : strays) {
+                try (var segments = Files.newDirectoryStream(stray, "*.log")) {
+                    for (Path segment : segments) {
+                        // Kafka never closes the segment, so deleting it alone would free nothing.
+                        try (FileChannel file =
+                                FileChannel.open(segment, StandardOpenOption.WRITE)) {
+                            file.truncate(0);
+                        }
+                    }
+                }
+                DirectoryTree.delete(stray);
+                DurableFiles.sync(path);
+            }
+        }
     }
 
     /** Removes what an interrupted formatting or deletion has left. */

@@ -121,7 +121,15 @@ public final class BrokerServer implements AutoCloseable {
         server.startup();
         LOG.info("broker listens on {}:{}", config.host(), config.port());
         reserve.start();
-        return new BrokerServer(server, reserve);
+        BrokerServer started = new BrokerServer(server, reserve);
+        try {
+            new BrokerDirectory(directory).deleteStrayPartitions();
+        } catch (IOException e) {
+            started.close();
+            throw new OperatorException(
+                    "cannot delete a stray partition in " + directory + ": " + e, e);
+        }
+        return started;
     }
 
     /** Generates the id for a new Kafka cluster. */

@@ -1,14 +1,9 @@
 package io.cyxcloud.server.broker;
 
-import io.cyxcloud.events.file.DurableFiles;
-import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.channels.FileChannel;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -169,29 +164,7 @@ public final class ReplicaServer {
         var tracker = new CommitTracker(broker.replicaManager(), marks, owner::failed);
         var _ = shared.loader().installPublishers(List.of(tracker));
         reserve.start();
-        deleteStrayPartitions();
-    }
-
-    /**
-     * Kafka 4.2.2 only renames the partitions that were taken from a broker while it was down. They
-     * would keep their space, and the records of erased objects, for ever.
-     */
-    private void deleteStrayPartitions() throws IOException {
-        try (var strays = Files.newDirectoryStream(directory, "*-stray")) {
-            for (Path stray : strays) {
-                try (var segments = Files.newDirectoryStream(stray, "*.log")) {
-                    for (Path segment : segments) {
-                        // Kafka never closes the segment, so deleting it alone would free nothing.
-                        try (FileChannel file =
-                                FileChannel.open(segment, StandardOpenOption.WRITE)) {
-                            file.truncate(0);
-                        }
-                    }
-                }
-                DirectoryTree.delete(stray);
-                DurableFiles.sync(directory);
-            }
-        }
+        new BrokerDirectory(directory).deleteStrayPartitions();
     }
 
     /** Ends the wait of {@link #start} for a quorum. Repeat it until that call has returned. */
