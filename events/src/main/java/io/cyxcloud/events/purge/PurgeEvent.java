@@ -25,8 +25,10 @@ public sealed interface PurgeEvent {
      * @param purgedOffset it has carried out the store purge requests up to this offset; -1 for
      *     none
      * @param deadlineMs its {@code log.erasureDeadline}
+     * @param obstacle why it cannot carry out the open request; empty if it can
      */
-    record InstanceReported(String name, String directoryId, long purgedOffset, long deadlineMs)
+    record InstanceReported(
+            String name, String directoryId, long purgedOffset, long deadlineMs, String obstacle)
             implements PurgeEvent {
         /** Returns whether this is about an instance with this name or this directory. */
         public boolean isSameAs(String otherName, String otherDirectoryId) {

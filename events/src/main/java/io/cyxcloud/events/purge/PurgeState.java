@@ -6,6 +6,7 @@ import io.cyxcloud.events.purge.PurgeEvent.PurgeFinished;
 import io.cyxcloud.events.purge.PurgeEvent.PurgeRequested;
 import io.cyxcloud.events.purge.PurgeEvent.PurgeWaiting;
 import io.cyxcloud.events.purge.PurgeEvent.StorePurgeRequested;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -69,12 +70,11 @@ public record PurgeState(
         return requestOffset > finishedOffset;
     }
 
-    /** Returns the names of the instances that have not carried out a store purge request. */
-    public List<String> unpurged(long offset) {
+    /** Returns the instances that have not carried out a store purge request. */
+    public List<InstanceReported> unpurged(long offset) {
         return instances.stream()
                 .filter(one -> one.purgedOffset() < offset)
-                .map(InstanceReported::name)
-                .sorted()
+                .sorted(Comparator.comparing(InstanceReported::name))
                 .toList();
     }
 

@@ -29,17 +29,20 @@ class PurgeStateTest {
     @Test
     void anInstanceIsAwaitedUntilItPurgesIsReplacedOrIsForgotten() {
         for (String name : List.of("purges", "moves", "wiped", "down")) {
-            apply(new InstanceReported(name, name, -1, 0));
+            apply(new InstanceReported(name, name, -1, 0, ""));
         }
         long request = apply(new StorePurgeRequested());
-        apply(new InstanceReported("purges", "purges", request, 0));
-        apply(new InstanceReported("other port", "moves", request, 0));
-        apply(new InstanceReported("wiped", "new directory", request, 0));
-        assertThat(state.unpurged(request)).containsExactly("down");
+        apply(new InstanceReported("purges", "purges", request, 0, ""));
+        apply(new InstanceReported("other port", "moves", request, 0, ""));
+        apply(new InstanceReported("wiped", "new directory", request, 0, ""));
+        assertThat(state.unpurged(request))
+                .extracting(InstanceReported::name)
+                .containsExactly("down");
 
         apply(new InstanceForgotten("down"));
         assertThat(state.unpurged(request)).isEmpty();
         assertThat(state.unpurged(apply(new StorePurgeRequested())))
+                .extracting(InstanceReported::name)
                 .containsExactly("other port", "purges", "wiped");
     }
 

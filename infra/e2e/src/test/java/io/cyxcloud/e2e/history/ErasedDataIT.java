@@ -31,6 +31,7 @@ import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.KeySection;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.Seeds;
@@ -169,6 +170,26 @@ class ErasedDataIT {
         assertThat(context.metadata(config).findAsOf(bucket(), "deleted", beforeDeleteMs).row())
                 .isNotNull();
         assertNoToolRecoversThem(neighbours);
+        assertAPurgeWaitsForAReplacedDisk();
+    }
+
+    /** The server formats a missing directory without asking, so nobody has given the disk up. */
+    private void assertAPurgeWaitsForAReplacedDisk() throws Exception {
+        put("late", 5_000).join();
+        Disk old = cluster.disks().getLast();
+        Path away = Files.move(old.root(), directory.resolve("replaced"));
+        await().atMost(TIMEOUT).until(() -> cyxcloud("machine", "list").contains("replaced"));
+        cluster.awaitHealthy(4);
+
+        cyxcloud("object", "erase", BUCKET, "late", "--yes", "--now");
+        await().atMost(TIMEOUT)
+                .until(() -> purges().waitingFor().contains(old.name() + " was replaced"));
+        assertThat(cyxcloud("erasures", "list")).contains("1 pending");
+
+        DirectoryTree.delete(away);
+        cyxcloud("machine", "remove", "--lost", "--yes", old.name().toString());
+        cyxcloud("erasures", "wait", "--timeout", "240");
+        assertThat(search.inFiles(cluster.directory())).isEmpty();
     }
 
     /** The positive control. State stores are only in memory until a purge flushes them. */

@@ -1,12 +1,12 @@
 package io.cyxcloud.server.erasure;
 
+import io.cyxcloud.events.purge.PurgeEvent.InstanceReported;
 import io.cyxcloud.events.purge.PurgeEvent.PurgeFinished;
 import io.cyxcloud.events.purge.PurgeEvent.StorePurgeRequested;
 import io.cyxcloud.events.purge.PurgeState;
 import io.cyxcloud.events.query.MetadataResponse.ErasuresResponse;
 import io.cyxcloud.ingest.pack.PackStore;
 import io.cyxcloud.server.checkpoint.Checkpointer;
-import io.cyxcloud.server.erasure.core.InstanceNames;
 import io.cyxcloud.server.erasure.core.RemnantReport;
 import java.io.IOException;
 import java.util.List;
@@ -175,10 +175,8 @@ final class Purge implements AutoCloseable {
                 || !agent.isListedIn(state)) {
             return Optional.of("the metadata instances to purge their stores");
         }
-        List<String> names =
-                state.unpurged(storeRequestOffset).stream().map(InstanceNames::shown).toList();
-        return waitIf(
-                !names.isEmpty(), RemnantReport.describeInstances(names, context.map().get()));
+        List<InstanceReported> unpurged = state.unpurged(storeRequestOffset);
+        return waitIf(!unpurged.isEmpty(), RemnantReport.describeInstances(unpurged));
     }
 
     private Optional<String> complete() throws InterruptedException {

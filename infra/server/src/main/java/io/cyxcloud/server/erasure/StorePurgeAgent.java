@@ -61,9 +61,6 @@ public final class StorePurgeAgent implements AutoCloseable {
     private volatile @Nullable EventTail<PurgeEvent> tail;
     private volatile boolean closed;
 
-    /** Why an open request has to wait. Confined to the worker. */
-    private Optional<String> obstacle = Optional.empty();
-
     /**
      * Starts the agent, without waiting for a broker.
      *
@@ -177,7 +174,7 @@ public final class StorePurgeAgent implements AutoCloseable {
             InstanceReported sent = null;
             while (!closed) {
                 long waitNs =
-                        obstacle.isPresent()
+                        sent != null && !sent.obstacle().isEmpty()
                                 ? RETRY_AFTER.toNanos()
                                 : refreshNs - System.nanoTime();
                 var _ = changed.tryAcquire(waitNs, TimeUnit.NANOSECONDS);
@@ -222,7 +219,9 @@ public final class StorePurgeAgent implements AutoCloseable {
                                 .mapToLong(InstanceReported::purgedOffset)
                                 .findFirst()
                                 .orElse(-1);
-        var own = new InstanceReported(name, directoryId, purgedOffset, deadlineMs);
+        boolean isRequested = purgedOffset < current.storeRequestOffset();
+        String obstacle = isRequested ? staleCopy.get().orElse("") : "";
+        var own = new InstanceReported(name, directoryId, purgedOffset, deadlineMs, obstacle);
         if (isRefreshDue) {
             // The reports of instances that are down must outlive the topic's retention too.
             for (InstanceReported other :
@@ -234,24 +233,21 @@ public final class StorePurgeAgent implements AutoCloseable {
             append(own);
         }
 
-        if (purgedOffset < current.storeRequestOffset() && reachesAllCopies()) {
+        if (isRequested && obstacle.isEmpty()) {
             stores.purge();
-            own = new InstanceReported(name, directoryId, current.storeRequestOffset(), deadlineMs);
+            own =
+                    new InstanceReported(
+                            name, directoryId, current.storeRequestOffset(), deadlineMs, "");
             append(own);
         } else if (!isRefreshDue
-                && (!isListedIn(current) || current.unpurged(purgedOffset).contains(name))) {
-            append(own); // It was forgotten, or another instance has refreshed an older report.
+                && (!own.equals(sent)
+                        || !isListedIn(current)
+                        || current.unpurged(purgedOffset).stream()
+                                .anyMatch(one -> one.name().equals(name)))) {
+            // It has news, was forgotten, or another instance has refreshed an older report.
+            append(own);
         }
         return own;
-    }
-
-    private boolean reachesAllCopies() {
-        Optional<String> found = staleCopy.get();
-        if (!found.equals(obstacle)) {
-            found.ifPresent(reason -> LOG.info("no purge can complete while {}", reason));
-        }
-        obstacle = found;
-        return found.isEmpty();
     }
 
     private void append(PurgeEvent event) throws InterruptedException {

@@ -30,7 +30,7 @@ public record MachineReport(
                 machine.address(),
                 machine.s3Port(),
                 machine.ports().peer(),
-                machine.memberDisks().stream()
+                machine.knownDisks().stream()
                         .map(disk ->
                                 new DiskRow(
                                         machine.nameOf(disk).toString(),

@@ -199,7 +199,7 @@ final class MachineRoutes {
         String end = disk == null ? ", then run 'cyxcloud erasures forget " + name + "'." : ".";
         return new ClusterApi.Removed(
                 isWiped
-                        ? ""
+                        ? member.unwipedDisks()
                         : "It still holds the cluster's keys and metadata. Wipe or destroy it"
                                 + end);
     }

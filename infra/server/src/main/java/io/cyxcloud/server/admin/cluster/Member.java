@@ -25,7 +25,7 @@ record Member(Roster roster, MachineEntry machine, @Nullable DiskEntry disk) {
             if (machine.name().equals(name)) {
                 return new Member(roster, machine, null);
             }
-            for (DiskEntry disk : machine.memberDisks()) {
+            for (DiskEntry disk : machine.knownDisks()) {
                 if (machine.nameOf(disk).toString().equals(name)) {
                     return new Member(roster, machine, disk);
                 }
@@ -52,6 +52,19 @@ record Member(Roster roster, MachineEntry machine, @Nullable DiskEntry disk) {
     /** Returns whether a log replica on its disks still votes or holds partitions. */
     boolean holdsLog() {
         return disks().stream().anyMatch(one -> one.logSlot() != DiskEntry.NO_LOG_SLOT);
+    }
+
+    /** Warns of the absent disks that a removed machine could not wipe; empty if there are none. */
+    String unwipedDisks() {
+        List<String> names =
+                machine.knownDisks().stream()
+                        .filter(one -> disk == null && !one.state().isWorking())
+                        .map(one -> machine.nameOf(one).toString())
+                        .toList();
+        return names.isEmpty()
+                ? ""
+                : "Wipe or destroy its absent disks, which may still hold keys and data: "
+                        + String.join(", ", names);
     }
 
     /** Checks all but capacity, which membership checks for each node. */

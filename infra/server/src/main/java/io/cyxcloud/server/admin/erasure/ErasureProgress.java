@@ -115,7 +115,7 @@ final class ErasureProgress implements AutoCloseable {
                 ticket,
                 false,
                 state.isRequested() && state.waitingFor().isEmpty()
-                        ? "a metadata instance with log.checkpoints=true to begin the purge"
+                        ? PendingErasures.NOT_BEGUN
                         : summary(now, state).cause());
     }
 

@@ -22,6 +22,10 @@ import java.util.stream.Collectors;
  */
 public record PendingErasures(
         long count, long ageMs, long deadlineMs, String waitingFor, List<String> instances) {
+    /** The {@link #cause} between the request for a purge and its beginning. */
+    public static final String NOT_BEGUN =
+            "the purge to begin (it needs log.checkpoints=true, the default)";
+
     public PendingErasures {
         instances = List.copyOf(instances);
     }
@@ -73,7 +77,7 @@ public record PendingErasures(
             return waitingFor;
         }
         return count == 0 || isDue()
-                ? "a metadata instance with log.checkpoints=true to begin the purge"
+                ? NOT_BEGUN
                 : "the next purge, in %d min".formatted(Math.ceilDiv(dueInMs(), 60_000));
     }
 

@@ -1,11 +1,11 @@
 package io.cyxcloud.server.erasure.core;
 
+import io.cyxcloud.events.purge.PurgeEvent.InstanceReported;
 import io.cyxcloud.events.query.Remnant;
 import io.cyxcloud.events.query.RemnantKind;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -61,22 +61,19 @@ public final class RemnantReport {
     }
 
     /** Like {@link #describe(Collection, ClusterMap)}, for instances that have yet to purge. */
-    public static String describeInstances(List<String> names, ClusterMap map) {
-        List<String> downDisks =
-                map.nodes().stream()
-                        .map(NodeInfo::id)
-                        .filter(node -> !isUp(node, map) && !isRemoved(node, map))
-                        .map(NodeId::value)
-                        .filter(node ->
-                                names.stream().anyMatch(name -> node.startsWith(name + "-d")))
-                        .sorted()
+    public static String describeInstances(List<InstanceReported> instances) {
+        List<String> names =
+                instances.stream().map(one -> InstanceNames.shown(one.name())).toList();
+        List<String> obstacles =
+                instances.stream()
+                        .map(InstanceReported::obstacle)
+                        .filter(one -> !one.isEmpty())
                         .toList();
-        String waiting = String.join(", ", names) + " to purge the state stores";
-        return downDisks.isEmpty()
-                ? waiting + " ('cyxcloud erasures forget' skips an instance whose disk is gone)"
-                : waiting
-                        + ", and for %s to return or be removed ('cyxcloud machine remove --lost')"
-                                .formatted(String.join(", ", downDisks));
+        return String.join(", ", names)
+                + " to purge the state stores"
+                + (obstacles.isEmpty()
+                        ? " ('cyxcloud erasures forget' skips an instance whose disk is gone)"
+                        : ": " + String.join("; ", obstacles));
     }
 
     /** Lists the nodes that are down first, because they are the ones that need an operator. */

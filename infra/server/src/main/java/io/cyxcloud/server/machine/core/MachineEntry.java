@@ -81,6 +81,11 @@ public record MachineEntry(
         return disks.stream().filter(disk -> disk.state().isMember()).toList();
     }
 
+    /** Returns the disks that may still have data: the members, and those that were replaced. */
+    public List<DiskEntry> knownDisks() {
+        return disks.stream().filter(disk -> disk.state() != DiskState.RETIRED).toList();
+    }
+
     /**
      * Returns an unused disk number whose port no member disk has.
      *

@@ -3,6 +3,7 @@ package io.cyxcloud.server.machine.run;
 import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
@@ -17,8 +18,6 @@ import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.format.DataFormat;
-import io.cyxcloud.server.machine.core.DiskName;
-import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.Retirement;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.disk.DiskSet;
@@ -227,9 +226,16 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
         synchronized (this) {
             state = stateDisk.choose(disks.healthy());
         }
-        MachineEntry self = roster.self();
-        List<DiskName> members = self.memberDisks().stream().map(self::nameOf).toList();
-        return StaleCopies.find(members, disks.healthy(), log.servingDisks(), state);
+        ClusterMap map = context.cluster().map();
+        // The purge waits for a returned disk's shards only once its node is back in the map.
+        List<Disk> working =
+                disks.healthy().stream()
+                        .filter(disk ->
+                                map.node(disk.name().node())
+                                        .filter(node -> !node.hasAdminState(AdminStateKind.REMOVED))
+                                        .isPresent())
+                        .toList();
+        return StaleCopies.find(roster.self(), working, log.servingDisks(), state);
     }
 
     private Optional<String> rejoinProblem() {

@@ -1,6 +1,6 @@
 package io.cyxcloud.server.machine.run;
 
-import io.cyxcloud.server.machine.core.DiskName;
+import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.disk.Disk;
 import java.nio.file.Files;
 import java.util.List;
@@ -17,11 +17,10 @@ final class StaleCopies {
     /**
      * Describes a disk of this machine that may have such a copy.
      *
-     * @param members the names of all member disks
      * @param logDisks the disks whose log replica is serving
      */
     static Optional<String> find(
-            List<DiskName> members,
+            MachineEntry machine,
             List<Disk> working,
             Set<Disk> logDisks,
             Optional<Disk> stateDisk) {
@@ -33,9 +32,15 @@ final class StaleCopies {
                 return Optional.of(disk.name() + " has unused state stores");
             }
         }
-        return members.stream()
-                .filter(name -> working.stream().map(Disk::name).noneMatch(name::equals))
+        return machine.knownDisks().stream()
+                .filter(known ->
+                        working.stream().noneMatch(disk -> disk.number() == known.number()))
                 .findFirst()
-                .map(name -> name + " is down");
+                .map(absent ->
+                        ("%1$s %2$s, and may hold erased data. Bring it back, or destroy it and run"
+                                        + " 'cyxcloud machine remove --lost %1$s'")
+                                .formatted(
+                                        machine.nameOf(absent),
+                                        absent.state().isMember() ? "is down" : "was replaced"));
     }
 }

@@ -41,16 +41,19 @@ function machineCard(machine, nodes) {
       {title: 'Path', cell: disk => [el('span', {class: 'mono'}, disk.path), disk.logReplica && ' (log replica)']},
       {title: 'State', cell: disk => stateCell(disk.node, disk.state)},
       {title: 'Used', cell: disk => usedCell(disk.node)},
-      {title: 'Actions', unseen: true, cell: disk => actions(disk.node && maintenanceControl(disk.node),
+      {title: 'Actions', unseen: true, cell: disk => disk.state === 'replaced' ? removeControl(disk.name, true) : actions(
+        disk.node && maintenanceControl(disk.node),
         control('drainMachine', 'Replace', disk.name, () => explainReplacement(machine, disk)),
         memberControls(disk, !disk.node || disk.node.health === 'failed'))},
     ], rows));
 }
 
+const removeControl = (name, isDown) => control('removeMachine', 'Remove', name, () => removeMember(name, isDown));
+
 const memberControls = ({name, state}, isDown) => [
   state === 'draining' ? control('cancelMachineDrain', 'Return to service', name, () => post('machines/cancel-drain', {name}))
     : control('drainMachine', 'Drain', name, () => drain(name, unused => post('machines/drain', {name, unused}))),
-  (state === 'draining' || isDown) && control('removeMachine', 'Remove', name, () => removeMember(name, isDown)),
+  (state === 'draining' || isDown) && removeControl(name, isDown),
 ];
 
 const nodesCard = nodes => card('Storage nodes', table('Storage nodes', [

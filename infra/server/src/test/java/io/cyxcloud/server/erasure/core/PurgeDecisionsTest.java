@@ -44,7 +44,7 @@ class PurgeDecisionsTest {
 
     @Test
     void theDeadlineOfTheMetadataInstancesApplies() {
-        PurgeState state = PurgeState.INITIAL.apply(0, new InstanceReported("a", "a", -1, 7));
+        PurgeState state = PurgeState.INITIAL.apply(0, new InstanceReported("a", "a", -1, 7, ""));
         assertThat(PendingErasures.of(List.of(), state, DEADLINE_MS, 0).deadlineMs()).isEqualTo(7);
     }
 
@@ -79,17 +79,12 @@ class PurgeDecisionsTest {
     }
 
     @Test
-    void theWaitForAServerNamesItsFailedDisk() {
-        var map =
-                new ClusterMap(
-                        1,
-                        List.of(
-                                disk("m1-d1", false),
-                                node("m1-d2", NodeHealth.FAILED, null),
-                                disk("m1-d3", true)));
-        assertThat(RemnantReport.describeInstances(List.of("m1"), map))
-                .contains("for m1-d2 to return");
-        assertThat(RemnantReport.describeInstances(List.of("m2"), map)).contains("erasures forget");
+    void theWaitForAnInstanceNamesItsObstacle() {
+        var blocked = new InstanceReported("m1", "a", -1, 7, "m1-d2 is down");
+        var silent = new InstanceReported("m2", "b", -1, 7, "");
+        assertThat(RemnantReport.describeInstances(List.of(blocked, silent)))
+                .isEqualTo("m1, m2 to purge the state stores: m1-d2 is down");
+        assertThat(RemnantReport.describeInstances(List.of(silent))).contains("erasures forget");
     }
 
     @Test
@@ -97,7 +92,7 @@ class PurgeDecisionsTest {
         PurgeState state = PurgeState.INITIAL;
         for (String machine : List.of("m1", "m2", "m3")) {
             String name = InstanceNames.of(machine + ".1f0c9a2e" + Roster.DOMAIN, 17_001);
-            state = state.apply(0, new InstanceReported(name, machine, -1, 7));
+            state = state.apply(0, new InstanceReported(name, machine, -1, 7, ""));
         }
         var map =
                 new ClusterMap(

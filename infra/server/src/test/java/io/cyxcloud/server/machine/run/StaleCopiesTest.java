@@ -2,7 +2,11 @@ package io.cyxcloud.server.machine.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.server.machine.core.DiskEntry;
+import io.cyxcloud.server.machine.core.DiskState;
+import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.MachineIdentity;
+import io.cyxcloud.server.machine.core.PortBlock;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.disk.DiskLabel;
 import java.io.IOException;
@@ -14,11 +18,14 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class StaleCopiesTest {
     private final MachineIdentity machine = new MachineIdentity(new UUID(0, 1), 1, new UUID(0, 2));
     private final Disk first;
     private final Disk second;
+    private DiskState secondState = DiskState.ACTIVE;
 
     StaleCopiesTest(@TempDir Path directory) throws IOException {
         first = new Disk(directory.resolve("1"), new DiskLabel(1, machine, 1, new UUID(1, 1)));
@@ -32,9 +39,21 @@ class StaleCopiesTest {
         assertThat(find(first, second)).isEmpty();
     }
 
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "RETIRED")
+    void anAbsentDiskMayHoldAnything(DiskState state) {
+        secondState = state;
+        assertThat(find(first)).get().asString().endsWith("'cyxcloud machine remove --lost m1-d2'");
+    }
+
     @Test
-    void anAbsentDiskMayHoldAnything() {
-        assertThat(find(first)).contains("m1-d2 is down");
+    void aDiskThatTheOperatorHasRemovedIsNotAwaited() {
+        secondState = DiskState.RETIRED;
+        assertThat(find(first)).isEmpty();
+    }
+
+    private static DiskEntry entry(Disk disk, DiskState state) {
+        return new DiskEntry(disk.number(), disk.id(), state, "", "", "", DiskEntry.NO_LOG_SLOT, 0);
     }
 
     @Test
@@ -55,7 +74,9 @@ class StaleCopiesTest {
 
     private Optional<String> find(Disk... working) {
         return StaleCopies.find(
-                List.of(first.name(), second.name()),
+                MachineEntry.of(1, machine.id(), "127.0.0.1", new PortBlock(17_000), 9_000)
+                        .withDisk(entry(first, DiskState.ACTIVE))
+                        .withDisk(entry(second, secondState)),
                 List.of(working),
                 Set.of(first),
                 Optional.of(first));
