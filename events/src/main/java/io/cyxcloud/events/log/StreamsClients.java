@@ -1,6 +1,5 @@
 package io.cyxcloud.events.log;
 
-import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -121,22 +120,12 @@ public class StreamsClients extends DefaultKafkaClientSupplier {
      * another thread.
      */
     static void evict(Consumer<?, ?> consumer) {
-        try {
-            Object delegate = field(KafkaConsumer.class, "delegate", consumer);
-            var coordinator =
-                    (AbstractCoordinator) field(delegate.getClass(), "coordinator", delegate);
-            var _ =
-                    coordinator.maybeLeaveGroup(
-                            GroupMembershipOperation.LEAVE_GROUP, "it was abandoned");
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("unsupported version of the Kafka client", e);
-        }
-    }
-
-    private static Object field(Class<?> type, String name, Object owner)
-            throws ReflectiveOperationException {
-        Field field = type.getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(owner);
+        Object delegate = KafkaFields.read(KafkaConsumer.class, "delegate", consumer);
+        var coordinator =
+                (AbstractCoordinator)
+                        KafkaFields.read(delegate.getClass(), "coordinator", delegate);
+        var _ =
+                coordinator.maybeLeaveGroup(
+                        GroupMembershipOperation.LEAVE_GROUP, "it was abandoned");
     }
 }

@@ -1,7 +1,7 @@
 package io.cyxcloud.server.broker;
 
+import io.cyxcloud.events.log.KafkaFields;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.channels.SocketChannel;
 import java.util.Queue;
 import kafka.network.Acceptor;
@@ -20,6 +20,8 @@ import scala.jdk.javaapi.CollectionConverters;
  * of its own, one after the other. Thread-safe; does not block.
  */
 final class BrokerConnections {
+    static final String QUEUE_FIELD = "newConnections";
+
     private static final Logger LOG = LoggerFactory.getLogger(BrokerConnections.class);
 
     private BrokerConnections() {}
@@ -42,20 +44,10 @@ final class BrokerConnections {
 
     /** A full queue blocks the acceptor, which then neither serves its port nor frees it. */
     private static void closeQueued(Processor processor) {
-        try {
-            Queue<?> queue = (Queue<?>) queueField().get(processor);
-            while (queue.poll() instanceof SocketChannel accepted) {
-                Utils.closeQuietly(accepted, "a queued connection");
-            }
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("unsupported version of Kafka", e);
+        Queue<?> queue = (Queue<?>) KafkaFields.read(Processor.class, QUEUE_FIELD, processor);
+        while (queue.poll() instanceof SocketChannel accepted) {
+            Utils.closeQuietly(accepted, "a queued connection");
         }
-    }
-
-    static Field queueField() throws NoSuchFieldException {
-        Field field = Processor.class.getDeclaredField("newConnections");
-        field.setAccessible(true);
-        return field;
     }
 
     /** Only shuts the sockets down, because their thread may resume and owns everything else. */

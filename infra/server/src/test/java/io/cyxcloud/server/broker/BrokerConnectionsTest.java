@@ -10,6 +10,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import kafka.network.Processor;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.network.PlaintextChannelBuilder;
@@ -22,7 +23,8 @@ import org.junit.jupiter.api.Timeout;
 class BrokerConnectionsTest {
     @Test
     void kafkaKeepsAcceptedConnectionsInAThreadSafeQueue() throws NoSuchFieldException {
-        assertThat(BrokerConnections.queueField().getType()).isAssignableTo(BlockingQueue.class);
+        assertThat(Processor.class.getDeclaredField(BrokerConnections.QUEUE_FIELD).getType())
+                .isAssignableTo(BlockingQueue.class);
     }
 
     @Test
