@@ -28,6 +28,7 @@ public final class AdminOptions {
     public AdminClient open(String command) throws InterruptedException {
         Optional<S3Connection> remote = connection();
         if (remote.isEmpty()) {
+            cluster.requireCluster();
             return AdminService.local(cluster.load(command));
         }
         return connect(remote.get());

@@ -10,8 +10,10 @@ import io.cyxcloud.server.machine.disk.DiskLabel;
 import io.cyxcloud.server.machine.run.LocalServer;
 import io.cyxcloud.server.machine.run.MachineOptions;
 import io.cyxcloud.shardstore.protocol.PeerRole;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -74,6 +76,18 @@ public final class BrokerOptions {
             broker.awaitBroker();
         }
         return loaded;
+    }
+
+    /** Throws {@link OperatorException} if no server runs and no setting names a cluster. */
+    public void requireCluster() {
+        ConfigLoader settings = loader(PeerRole.OPERATOR);
+        if (Stream.of("kafka.bootstrapServers", "kafka.properties", "tls.certificate")
+                        .noneMatch(settings::isSet)
+                && !Files.exists(settings.load().tls().certificate())) {
+            throw new OperatorException(
+                    "no server of this user is running%s. Start 'cyxcloud server', or select a cluster with --endpoint or --config"
+                            .formatted(isGiven() ? " on " + data() : ""));
+        }
     }
 
     /** Returns whether an option other than {@code --data} changes the configuration. */

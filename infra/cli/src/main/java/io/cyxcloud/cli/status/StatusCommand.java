@@ -7,7 +7,6 @@ import io.cyxcloud.server.admin.api.AdminClient;
 import io.cyxcloud.server.admin.api.None;
 import io.cyxcloud.server.admin.cluster.ClusterApi;
 import io.cyxcloud.server.admin.cluster.ClusterRoutes;
-import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.run.LocalServer;
 import io.cyxcloud.server.machine.run.Machine;
@@ -26,7 +25,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -131,9 +129,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     private Output requestFromApi() throws Exception {
         boolean isRemote = options.remote().isPresent();
-        if (!isRemote) {
-            requireCluster();
-        }
+
         if (api == null) {
             api = new StatusSource<>(Duration.ZERO, this::connect);
         }
@@ -144,20 +140,6 @@ public final class StatusCommand implements Callable<Integer> {
             throw new OperatorException("the cluster did not respond within " + seconds + " s", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;
-        }
-    }
-
-    private void requireCluster() {
-        ConfigLoader settings = options.cluster().loader("status");
-        if (Stream.of("kafka.bootstrapServers", "kafka.properties", "tls.certificate")
-                        .noneMatch(settings::isSet)
-                && !Files.exists(settings.load().tls().certificate())) {
-            throw new OperatorException(
-                    "no server of this user is running%s. Start 'cyxcloud server', or select a cluster with --endpoint or --config"
-                            .formatted(
-                                    options.cluster().isGiven()
-                                            ? " on " + options.cluster().data()
-                                            : ""));
         }
     }
 

@@ -17,6 +17,7 @@ import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestPorts;
@@ -145,11 +146,12 @@ class StateLossIT {
     private static void assertReplayMatchesLiveState(Path data, Path directory) throws IOException {
         Path digests = directory.resolve("digests.json");
         StringWriter live = new StringWriter();
-        assertThat(run(live, "state", "digest", "--json", "--data", data.toString())).isZero();
+        assertThat(Commands.run(live, "state", "digest", "--json", "--data", data.toString()))
+                .isZero();
         Files.writeString(digests, live.toString());
         StringWriter replayed = new StringWriter();
         assertThat(
-                        run(
+                        Commands.run(
                                 replayed,
                                 "replay",
                                 "--to",
@@ -173,7 +175,7 @@ class StateLossIT {
                                 Stream.of("--data", data.toString()))
                         .flatMap(part -> part)
                         .toArray(String[]::new);
-        assertThat(run(output, all)).as(output.toString()).isZero();
+        assertThat(Commands.run(output, all)).as(output.toString()).isZero();
         return output.toString();
     }
 
@@ -214,12 +216,5 @@ class StateLossIT {
         line.setErr(new PrintWriter(err, true));
         assertThat(line.execute(arguments)).as("%s%s", out, err).isZero();
         return out.toString();
-    }
-
-    private static int run(StringWriter output, String... arguments) {
-        CommandLine line = CyxCloud.commandLineFor(arguments);
-        line.setOut(new PrintWriter(output, true));
-        line.setErr(new PrintWriter(output, true));
-        return line.execute(arguments);
     }
 }

@@ -190,7 +190,7 @@ class DamagedLogIT {
                         assertThat(server.run("status").output())
                                 .contains("UNAVAILABLE", "log reconcile"));
         Path report = server.disks().getFirst().resolveSibling("lost.jsonl");
-        TestServer.report(server.output("log", "reconcile", "--yes", "--report=" + report));
+        var _ = server.output("log", "reconcile", "--yes", "--report=" + report);
         server.awaitReady();
     }
 
