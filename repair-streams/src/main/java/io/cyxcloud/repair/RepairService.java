@@ -54,7 +54,11 @@ public final class RepairService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RepairService.class);
     private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
     private static final String REPORTER = "repair";
-    private static final int COMMIT_INTERVAL_MS = 100;
+
+    /**
+     * Most commits only store offsets, and each costs four syncs. Commands are committed at once.
+     */
+    private static final int COMMIT_INTERVAL_MS = 2_000;
 
     /** Records end a poll at once, so an idle thread need only wake up for the processor's tick. */
     private static final int POLL_MS = 250;

@@ -286,5 +286,6 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     private void send(RepairScheduled command, long nowMs) {
         byte[] key = RecordKeys.ofStream(command.shard().chunk().stream());
         context.forward(new Record<>(key, COMMAND.encode(command), nowMs));
+        context.commit();
     }
 }

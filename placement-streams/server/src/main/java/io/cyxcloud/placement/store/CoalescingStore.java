@@ -2,6 +2,8 @@ package io.cyxcloud.placement.store;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -40,6 +42,10 @@ public final class CoalescingStore
     /** The heap overhead per key, in addition to its bytes. */
     private static final int ENTRY_BYTES = 100;
 
+    /** The stores with buffered values. A thread's tasks share one transaction. */
+    private static final ThreadLocal<Set<CoalescingStore>> DIRTY =
+            ThreadLocal.withInitial(LinkedHashSet::new);
+
     private Set<Bytes> written = new HashSet<>();
     private volatile NavigableMap<Bytes, byte[]> buffered = new ConcurrentSkipListMap<>();
     private long bytes;
@@ -64,11 +70,12 @@ public final class CoalescingStore
             wrapped().put(key, value);
             bytes += ENTRY_BYTES + key.get().length;
         } else {
+            DIRTY.get().add(this);
             byte[] before = buffered.put(key, value);
             bytes += value.length - (before == null ? 0 : before.length);
         }
         if (bytes > BYTES_MAX) {
-            flushCache();
+            writeBuffered();
         }
     }
 
@@ -102,17 +109,23 @@ public final class CoalescingStore
     }
 
     /**
-     * Writes the buffered values. Kafka Streams calls this before each commit, inside the
-     * transaction.
+     * Writes the buffered values of all of this thread's stores. Kafka Streams calls this for each
+     * task before a commit, and then waits for the brokers. Only the first task thus has to wait.
      */
     @Override
     public void flushCache() {
+        List.copyOf(DIRTY.get()).forEach(CoalescingStore::writeBuffered);
+        writeBuffered();
+    }
+
+    private void writeBuffered() {
         buffered.forEach(wrapped()::put);
         clearCache();
     }
 
     @Override
     public void clearCache() {
+        DIRTY.get().remove(this);
         // Allocate new collections, because one in the old generation keeps everything it
         // referenced alive.
         buffered = new ConcurrentSkipListMap<>();

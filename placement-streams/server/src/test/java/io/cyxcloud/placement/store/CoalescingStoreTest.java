@@ -113,6 +113,14 @@ class CoalescingStoreTest {
     }
 
     @Test
+    void theFirstTaskOfACommitFlushesTheOthers() {
+        store.put(key(0), bytes(1));
+        store.put(key(0), bytes(2));
+        new CoalescingStore(new MapStore()).flushCache();
+        assertThat(number(delegate.get(key(0)))).isEqualTo(2);
+    }
+
+    @Test
     void flushesWhenBufferExceedsLimit() {
         for (int i = 0; i < 2; i++) {
             store.put(key(i), bytes(0));

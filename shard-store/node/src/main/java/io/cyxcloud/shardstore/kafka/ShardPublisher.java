@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * <p>A dedicated thread does all appends, because they can block for seconds during an event log
  * outage and must not stall event loops or the committer. It first republishes the changes between
  * the checkpoint in the engine's index and the end of the log at startup, then publishes new
- * changes from the committer. New changes are collected for up to 100 ms, because each request
+ * changes from the committer. New changes are collected for up to 250 ms, because each request
  * costs the broker a sync and no client waits for them. The checkpoint advances as appends are
  * acknowledged.
  *
@@ -64,7 +64,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     private static final int REPLAY_WINDOW = 500;
     private static final long RETRY_BACKOFF_MS = 200;
     private static final long CHECKPOINT_PERIOD_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final long BATCH_PERIOD_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long BATCH_PERIOD_NANOS = Duration.ofMillis(250).toNanos();
     private static final long CLOSING_PERIOD_NANOS = Duration.ofMillis(2).toNanos();
     private static final long POLL_MS = 250;
     private static final long CLOSE_WAIT_MS_MAX = 2_000;

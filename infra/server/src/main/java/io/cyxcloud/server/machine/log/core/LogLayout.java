@@ -70,10 +70,13 @@ public final class LogLayout {
                 : Math.toIntExact(Collections.max(byMachine.values())) + 1;
     }
 
-    /** Orders a partition's replicas so that the preferred leaders are spread over them. */
+    /**
+     * Orders a partition's replicas so that the preferred leaders are spread over the machines. On
+     * one machine, a single leader needs fewer requests and syncs (D460).
+     */
     public static List<Integer> assignment(Collection<Integer> replicas, int partition) {
         List<Integer> ordered = new ArrayList<>(new TreeSet<>(replicas));
-        Collections.rotate(ordered, -partition);
+        Collections.rotate(ordered, machineCount(replicas) > 1 ? -partition : 0);
         return List.copyOf(ordered);
     }
 
