@@ -2,6 +2,7 @@ package io.cyxcloud.e2e.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.server.broker.JournalFile;
 import io.cyxcloud.server.broker.recovery.ReplicaFiles;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.log.core.BrokerIds;
@@ -36,6 +37,8 @@ final class LeaderDamage {
         assertThat(replicas).hasSize(3);
         Map<Integer, Integer> leaders = leaders(replicas.getFirst());
         for (Disk disk : replicas) {
+            JournalFile.replay(
+                    disk.log()); // or it would mend the damage without the other replicas
             int partition =
                     Collections.max(
                                     leaders.entrySet(),

@@ -144,6 +144,7 @@ public record BrokerDirectory(Path path) {
     boolean recover() throws IOException {
         DataFormat.BROKER.require(path);
         DirectoryTree.delete(path.resolve(FORMAT_STAGING));
+        JournalFile.replay(path);
         boolean formatted = Files.exists(path.resolve(FORMATTED));
         if (formatted && !isStoppedCleanly()) {
             // A broker that was killed between a write and its sync left that batch in the page

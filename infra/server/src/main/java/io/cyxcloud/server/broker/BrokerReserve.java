@@ -60,7 +60,7 @@ final class BrokerReserve implements AutoCloseable {
         }
     }
 
-    private void releaseIfFull() throws IOException {
+    void releaseIfFull() throws IOException {
         if (disk.getUsableSpace() < Math.max(freeBytesMin / 4, START_FREE_BYTES_MIN)) {
             reserve.release();
         }

@@ -3,6 +3,7 @@ package io.cyxcloud.server.broker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import kafka.server.BrokerLifecycleManager;
 import kafka.server.ControllerServer;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
+import kafka.server.ReplicaManager;
 import kafka.server.SharedServer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.Metrics;
@@ -83,6 +85,7 @@ public final class ReplicaServer {
     private final Sockets sockets = new Sockets();
     private final Map<String, Long> failedFetches = new ConcurrentHashMap<>();
     private final CompletableFuture<Boolean> metadataLoaded = new CompletableFuture<>();
+    private volatile @Nullable Journal journal;
     private volatile MetadataImage metadata = MetadataImage.EMPTY;
     private volatile @Nullable KafkaRaftClient<?> raft;
 
@@ -104,7 +107,7 @@ public final class ReplicaServer {
                                 config.quorumConfig().bootstrapServers()),
                         this::faultHandler,
                         sockets);
-        this.broker = new kafka.server.BrokerServer(shared);
+        this.broker = new JournaledBroker();
         this.controller =
                 new ControllerServer(shared, KafkaRaftServer.configSchema(), directories._2()) {
                     @Override
@@ -151,7 +154,7 @@ public final class ReplicaServer {
     /**
      * Returns once the broker accepts clients, which needs a quorum.
      *
-     * @throws IOException if a partition that is no longer assigned cannot be deleted
+     * @throws IOException if the journal cannot be created, or a stray partition cannot be deleted
      * @throws RuntimeException if that fails or is {@linkplain #abortStart aborted}
      */
     public void start() throws IOException {
@@ -160,6 +163,10 @@ public final class ReplicaServer {
         KafkaRaftClient<?> client = shared.raftManager().client();
         raft = client;
         var _ = shared.loader().installPublishers(List.of(new Publisher(new RaftBuffers(client))));
+        // Without the journal, which is only faster, a broker can start on a full disk.
+        if (Files.getFileStore(directory).getUsableSpace() > 4L * JournalFile.SIZE_BYTES) {
+            journal = new Journal(JournalFile.create(directory), owner::failed);
+        }
         broker.startup();
         var tracker = new CommitTracker(broker.replicaManager(), marks, owner::failed);
         var _ = shared.loader().installPublishers(List.of(tracker));
@@ -202,10 +209,11 @@ public final class ReplicaServer {
     /** Stops the controller, after the broker. A leader waits up to 5 s for a successor. */
     public void stopController() {
         ExitContainment.enter(owner::failed);
-        try (marks) {
+        try (marks;
+                var _ = journal) {
             controller.shutdown();
         } catch (IOException e) {
-            LOG.warn("failed to close the commit marks of broker {}: {}", id, e.toString());
+            LOG.warn("failed to close the files of broker {}: {}", id, e.toString());
         }
     }
 
@@ -298,6 +306,29 @@ public final class ReplicaServer {
             owner.failed(name + ": " + message + (cause == null ? "" : " (" + cause + ")"));
             return logging.handleFault(message, cause);
         };
+    }
+
+    private final class JournaledBroker extends kafka.server.BrokerServer {
+        private volatile @Nullable ReplicaManager replacement;
+
+        JournaledBroker() {
+            super(shared);
+        }
+
+        @Override
+        public String loggerName() {
+            return kafka.server.BrokerServer.class.getName();
+        }
+
+        /** The first call that finds a manager comes from the starting thread. */
+        @Override
+        public ReplicaManager replicaManager() {
+            ReplicaManager created = super.replicaManager();
+            if (replacement == null && created != null && journal != null) {
+                replacement = new JournaledReplicas(this, created, journal);
+            }
+            return replacement != null ? replacement : super.replicaManager();
+        }
     }
 
     private final class Publisher implements MetadataPublisher {

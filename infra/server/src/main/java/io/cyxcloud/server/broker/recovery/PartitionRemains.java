@@ -1,5 +1,6 @@
 package io.cyxcloud.server.broker.recovery;
 
+import io.cyxcloud.server.broker.JournalFile;
 import io.cyxcloud.server.broker.recovery.core.MergedCopies;
 import io.cyxcloud.server.broker.recovery.core.PartitionCopy;
 import io.cyxcloud.server.broker.recovery.core.PartitionCopy.Run;
@@ -20,7 +21,7 @@ import org.apache.kafka.common.record.RecordBatch;
 
 /**
  * What stopped, possibly damaged replicas still have of one partition, which must not be compacted.
- * It changes no file. Blocking and not thread-safe.
+ * It changes no file, except by replaying their journals. Blocking and not thread-safe.
  */
 public final class PartitionRemains {
     private final List<ReplicaFiles> replicas;
@@ -101,7 +102,9 @@ public final class PartitionRemains {
                         .reduce(merged.end(), Math::max);
         if (reached > next) {
             losses.add("%s: offsets %d to at least %d".formatted(partition, next, reached - 1));
-        } else if (merged.end() < from || hasUnreadableEnd()) {
+        } else if (merged.end() < from
+                || hasUnreadableEnd()
+                || replicas.stream().map(ReplicaFiles::root).allMatch(JournalFile::isLost)) {
             losses.add("%s: any records from offset %d on".formatted(partition, next));
         }
         return losses;

@@ -2,6 +2,7 @@ package io.cyxcloud.server.broker.recovery;
 
 import io.cyxcloud.server.broker.BrokerDirectory;
 import io.cyxcloud.server.broker.CommitMarks;
+import io.cyxcloud.server.broker.JournalFile;
 import io.cyxcloud.server.broker.MetadataReplay;
 import io.cyxcloud.server.broker.recovery.core.PartitionCopy;
 import java.io.ByteArrayOutputStream;
@@ -29,7 +30,10 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.raft.ElectionState;
 
-/** Verifies and reads a log replica's directory, without changing it. Blocking and thread-safe. */
+/**
+ * Verifies and reads a log replica's directory. It changes nothing, except that it replays the
+ * journal after a crash. Blocking and thread-safe.
+ */
 public record ReplicaFiles(Path root) implements ReplicaSource {
     static final String STARTS = "log-start-offset-checkpoint";
     static final String SYNCED = "recovery-point-offset-checkpoint";
@@ -210,6 +214,7 @@ public record ReplicaFiles(Path root) implements ReplicaSource {
     }
 
     Scanner scanner() throws IOException {
+        JournalFile.replay(root);
         return new Scanner();
     }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.server.broker.CommitMarks;
+import io.cyxcloud.server.broker.JournalFile;
 import io.cyxcloud.server.broker.MetadataReplay;
 import io.cyxcloud.server.broker.TopicDefinition;
 import io.cyxcloud.server.broker.recovery.ReplicaSource.Suffix;
@@ -93,6 +94,7 @@ public final class ReplicaRecovery {
 
     public ReplicaRecovery(ReplicaFiles files, List<Peer> peers, Quorum quorum) throws IOException {
         this.files = files;
+
         this.marks = CommitMarks.read(files.root());
         this.peers = new ArrayList<>(peers);
         this.quorum = quorum;
@@ -120,6 +122,9 @@ public final class ReplicaRecovery {
         if (!marks.isIntact() && !files.isUnused()) {
             requireAll("its commit marks are damaged");
         }
+        if (JournalFile.isLost(files.root())) {
+            requireOthersForJournal();
+        }
         boolean mayVoteTwice = isRolledBack || hasLostVote(own, controllers);
         if (mayVoteTwice) {
             requireAll(isRolledBack ? "it was rolled back" : "its vote is damaged");
@@ -145,7 +150,19 @@ public final class ReplicaRecovery {
 
         repairMarks();
         repairCheckpoints();
+        JournalFile.markComplete(files.root());
         return List.copyOf(damage);
+    }
+
+    private void requireOthersForJournal() throws IncompleteException {
+        String loss = "its journal is damaged";
+        requireAll(loss);
+        if (peers.isEmpty()) {
+            throw new IncompleteException(
+                    loss + ", so its latest records may be lost",
+                    IncompleteException.Kind.RECORDS_LOST);
+        }
+        damage.add(loss);
     }
 
     private void repairControllerLog(List<Peer> controllers) throws IOException {

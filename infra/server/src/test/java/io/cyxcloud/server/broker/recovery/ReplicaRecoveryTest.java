@@ -167,6 +167,20 @@ class ReplicaRecoveryTest {
     }
 
     @Test
+    void aLostJournalNeedsEveryOtherReplica() throws IOException {
+        create(false);
+        TestReplica own = replicas.getFirst();
+        Path needed = Files.createFile(own.root().resolve("journal-needed"));
+        assertRefused(own, replicas.subList(0, 2), IncompleteException.Kind.PEER_MISSING);
+        recoverAll();
+        assertThat(needed).doesNotExist();
+
+        replicas.retainAll(List.of(own));
+        Files.createFile(needed);
+        assertRefused(own, replicas, IncompleteException.Kind.RECORDS_LOST);
+    }
+
+    @Test
     void committedRecordsThatTheOthersHaveOverwrittenAreNotLeftToKafka() throws IOException {
         create(false);
         TestReplica own = replicas.getFirst();
