@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchCompareCommand implements Callable<Integer> {
     private static final int WARMUP_SECONDS_MAX = 60;
+    private static final int MINIO_DISK_COUNT = 4;
 
     @Spec CommandSpec spec;
 
@@ -64,6 +66,21 @@ public final class BenchCompareCommand implements Callable<Integer> {
                     "Workloads to run, such as put-16mib,get-4kib. An unknown name lists them."
                             + " Default: all that have a target for the other server.")
     List<String> workloadNames = new ArrayList<>();
+
+    @Option(
+            names = "--disks",
+            paramLabel = "N",
+            description =
+                    "Disks of each server. The targets apply to the default: 4, or 14 with --baseline.")
+    @Nullable Integer diskCount;
+
+    @Option(
+            names = "--flush-ms",
+            paramLabel = "N",
+            description =
+                    "Use ext4 images whose cache flush takes this long; 8 is like a hard disk."
+                            + " Needs root, gcc, pkgconf and libfuse3-dev. Default: plain directories.")
+    int flushMs;
 
     @Option(
             names = "--rounds",
@@ -177,6 +194,7 @@ public final class BenchCompareCommand implements Callable<Integer> {
                                 Processor.name(),
                                 Runtime.getRuntime().availableProcessors(),
                                 Files.getFileStore(directory).type()),
+                "Disks per server: " + plan.disks(),
                 "Plan: %d s of warm-up per server, %d rounds of %d s per workload"
                         .formatted(
                                 plan.warmup().toSeconds(), plan.rounds(), plan.turn().toSeconds()));
@@ -198,8 +216,21 @@ public final class BenchCompareCommand implements Callable<Integer> {
         requireInRange("--warmup-seconds", warmupSeconds, 0, WARMUP_SECONDS_MAX);
         requireInRange("--settle-seconds", settleSeconds, 0, 3_600);
         requireInRange("--objects", objectCount, 1, 100_000);
+        requireInRange("--flush-ms", flushMs, 0, 100);
+        int usualCount = baseline == null ? MINIO_DISK_COUNT : Disks.WIDE.count();
+        Disks disks = new Disks(Objects.requireNonNullElse(diskCount, usualCount), flushMs);
+        requireInRange("--disks", disks.count(), 1, Disks.WIDE.count());
+        List<Workload> workloads = new ArrayList<>();
+        for (Workload workload : workloads()) {
+            if (workload.disksDown() > 0 && !disks.equals(Disks.WIDE)) {
+                throw usageError(
+                        workload.name() + " needs 14 plain directories: choose other --workloads");
+            }
+            workloads.add(disks.count() == usualCount ? workload : workload.withoutTarget());
+        }
         return new ComparePlan(
-                workloads(),
+                workloads,
+                disks,
                 rounds,
                 Duration.ofSeconds(seconds),
                 Duration.ofSeconds(warmupSeconds),
@@ -208,13 +239,15 @@ public final class BenchCompareCommand implements Callable<Integer> {
     }
 
     private List<Workload> workloads() {
-        List<Workload> targeted =
-                baseline == null ? Workload.AGAINST_MINIO : Workload.AGAINST_BASELINE;
+        List<Workload> againstMinio =
+                flushMs == 0 ? Workload.AGAINST_MINIO : Workload.ON_SLOW_DISKS;
+        List<Workload> targeted = baseline == null ? againstMinio : Workload.AGAINST_BASELINE;
         if (workloadNames.isEmpty()) {
             return targeted;
         }
         List<Workload> available =
-                Stream.concat(Workload.AGAINST_BASELINE.stream(), Workload.AGAINST_MINIO.stream())
+                Stream.of(Workload.AGAINST_BASELINE, Workload.ON_SLOW_DISKS, Workload.AGAINST_MINIO)
+                        .flatMap(List::stream)
                         .filter(workload -> baseline != null || workload.layout() == Layout.DIRECT)
                         .map(workload ->
                                 targeted.contains(workload) ? workload : workload.withoutTarget())

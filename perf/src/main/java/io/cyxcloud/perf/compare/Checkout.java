@@ -48,11 +48,11 @@ record Checkout(String name, Path home) implements Product {
     }
 
     @Override
-    public BenchServer start(Layout layout, Path directory)
+    public BenchServer start(Layout layout, int diskCount, Path directory)
             throws IOException, InterruptedException {
         List<String> options =
                 layout == Layout.TCP ? List.of("--set=net.transport=tcp") : List.of();
-        return BenchServer.start(name, home, directory, BenchServer.DISKS_WIDE, options);
+        return BenchServer.start(name, home, directory, diskCount, options);
     }
 
     /** Starts a server with default settings, and returns once it is ready. */

@@ -15,6 +15,7 @@ import java.util.List;
  */
 record ComparePlan(
         List<Workload> workloads,
+        Disks disks,
         int rounds,
         Duration turn,
         Duration warmup,

@@ -57,7 +57,8 @@ record CompareReport(List<String> conditions, List<Comparison> comparisons) {
         StringBuilder text = new StringBuilder();
         conditions.forEach(line -> text.append("- ").append(line).append('\n'));
         text.append("\nMedians over the rounds. Server CPU is per request or per GiB and includes");
-        text.append(" deferred work.\n\n").append(table(figures()));
+        text.append(" deferred work.\nFlushes and bytes are per request, as the devices count");
+        text.append(" them during a turn, for all processes.\n\n").append(table(figures()));
         text.append("\nRatios ").append(title()).append(": median (minimum to maximum).");
         text.append(" Lower is better, except for throughput.\n\n").append(table(ratios()));
         text.append('\n');
@@ -98,7 +99,9 @@ record CompareReport(List<String> conditions, List<Comparison> comparisons) {
                         "p99 ms",
                         "server CPU",
                         "deferred",
-                        "client CPU"));
+                        "client CPU",
+                        "flushes",
+                        "KiB written"));
         for (Comparison comparison : comparisons) {
             Workload workload = comparison.workload();
             for (Series series : comparison.both()) {
@@ -114,7 +117,9 @@ record CompareReport(List<String> conditions, List<Comparison> comparisons) {
                                 number(series.median(round -> series.burst(round).p99Ms())),
                                 cpu(workload, cpuSeconds),
                                 percent(series.deferredCpuSeconds() / cpuSeconds),
-                                cpu(workload, series.median(series::clientCpuSeconds))));
+                                cpu(workload, series.median(series::clientCpuSeconds)),
+                                number(series.median(series::flushes)),
+                                number(series.median(series::writtenBytes) / 1024)));
             }
         }
         return rows;

@@ -105,7 +105,7 @@ final class ComparisonRun {
     private Contender start(Product product, Layout layout)
             throws IOException, InterruptedException {
         progress.accept("starting " + product.name() + (layout == Layout.TCP ? " over TCP" : ""));
-        return Contender.start(product, layout, directory);
+        return Contender.start(product, layout, plan.disks(), directory);
     }
 
     /** Starts each product once per round, alone, and times its first request. */
@@ -190,11 +190,17 @@ final class ComparisonRun {
                 Contender server = servers.get(i);
                 Tally tally = tallies.get(i);
                 Usage before = server.usage();
+                DeviceWork workBefore = server.deviceWork();
                 double clientBefore = ProcessTable.ownCpuSeconds();
                 Burst burst = server.run(workload, payload, plan.turn());
                 double clientSeconds = ProcessTable.ownCpuSeconds() - clientBefore;
                 Usage after = server.usage();
-                Turn turn = new Turn(burst, after.minus(before).cpuSeconds(), clientSeconds);
+                Turn turn =
+                        new Turn(
+                                burst,
+                                after.minus(before).cpuSeconds(),
+                                clientSeconds,
+                                server.deviceWork().minus(workBefore));
                 tally.turns.add(turn);
                 tally.betweenTurns = tally.betweenTurns.plus(before.minus(lastReadings.get(i)));
                 lastReadings.set(i, after);

@@ -6,7 +6,6 @@ import io.cyxcloud.perf.measure.Median;
 import io.cyxcloud.perf.s3.Payload;
 import io.cyxcloud.perf.s3.S3Load;
 import io.cyxcloud.perf.s3.S3Load.Burst;
-import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,33 +25,37 @@ final class Contender implements AutoCloseable {
     private static final int FREE_BYTES_PER_BYTE_MIN = 3;
 
     private final Product product;
+    private final Disks disks;
     private final Path directory;
     private final ServerProcess process;
     private final S3Load load;
     private final long startNs = System.nanoTime();
 
-    private Contender(Product product, Path directory, ServerProcess process, S3Load load) {
+    private Contender(
+            Product product, Disks disks, Path directory, ServerProcess process, S3Load load) {
         this.product = product;
+        this.disks = disks;
         this.directory = directory;
         this.process = process;
         this.load = load;
     }
 
     /** Starts a server in a new directory under {@code parent} and creates a bucket. */
-    static Contender start(Product product, Layout layout, Path parent)
+    static Contender start(Product product, Layout layout, Disks disks, Path parent)
             throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory(parent, "cyxcloud-compare");
         try {
-            BenchServer server = product.start(layout, directory);
+            disks.create(directory);
+            BenchServer server = product.start(layout, disks.count(), directory);
             try {
                 S3Load load = S3Load.open(server.endpoint(), server.credentials());
-                return new Contender(product, directory, server.process(), load);
+                return new Contender(product, disks, directory, server.process(), load);
             } catch (IOException | InterruptedException | RuntimeException e) {
                 server.process().close();
                 throw e;
             }
         } catch (IOException | InterruptedException | RuntimeException e) {
-            DirectoryTree.delete(directory);
+            disks.remove(directory);
             throw e;
         }
     }
@@ -66,6 +69,10 @@ final class Contender implements AutoCloseable {
      */
     Usage usage() throws IOException {
         return new Usage(process.cpuSeconds(), (System.nanoTime() - startNs) / 1e9);
+    }
+
+    DeviceWork deviceWork() throws IOException {
+        return DeviceWork.read(disks.in(directory));
     }
 
     /** Stores the objects that GETs of this size read, once. */
@@ -115,6 +122,6 @@ final class Contender implements AutoCloseable {
     @Override
     public void close() throws IOException {
         process.close();
-        DirectoryTree.delete(directory);
+        disks.remove(directory);
     }
 }

@@ -21,8 +21,9 @@ import picocli.CommandLine.ParameterException;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
 /**
- * An installed MinIO server, configured to do the same work as CyxCloud: 10+4 erasure coding on 14
- * directories, and encryption of every object. It syncs before it responds by default.
+ * An installed MinIO server, configured to do the same work as CyxCloud: its default erasure code
+ * (2+2 on four disks, 10+4 on 14), and encryption of every object. It syncs before it responds by
+ * default.
  *
  * @param program the absolute path of the executable
  */
@@ -68,11 +69,11 @@ record Minio(Path program) implements Product {
                 ServerProcess.firstLineOf(program.toString(), "--version")
                         .map(line -> line.replaceAll("^.* version | \\(.*$", ""))
                         .orElse("unknown version");
-        return version + ", 14 directories, 10+4, encryption";
+        return version + ",  encryption";
     }
 
     @Override
-    public BenchServer start(Layout layout, Path directory)
+    public BenchServer start(Layout layout, int diskCount, Path directory)
             throws IOException, InterruptedException {
         if (layout != Layout.DIRECT) {
             throw new IllegalArgumentException("this workload needs --baseline");
@@ -87,14 +88,16 @@ record Minio(Path program) implements Product {
                                 address,
                                 "--certs-dir",
                                 "certs",
-                                directory.resolve("drive{1...14}").toString())
+                                directory
+                                        .resolve(diskCount == 1 ? "d1" : "d{1..." + diskCount + "}")
+                                        .toString())
                         .directory(directory.toFile());
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(key -> key.startsWith("MINIO_"));
         environment.put("MINIO_ROOT_USER", USER);
         environment.put("MINIO_ROOT_PASSWORD", secret);
         environment.put("MINIO_CI_CD", "on"); // accepts directories on the root disk
-        environment.put("MINIO_STORAGE_CLASS_STANDARD", "EC:4");
+
         environment.put("MINIO_KMS_SECRET_KEY", "bench:" + randomKey());
         environment.put("MINIO_KMS_AUTO_ENCRYPTION", "on");
         environment.put("MINIO_UPDATE", "off");

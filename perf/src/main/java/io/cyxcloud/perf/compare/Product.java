@@ -13,10 +13,11 @@ interface Product {
     String description() throws InterruptedException;
 
     /**
-     * Starts a server with its data in an empty directory, and returns once it is ready. A failed
+     * Starts a server with its {@link Disks} in a directory, and returns once it is ready. A failed
      * start leaves no process behind.
      */
-    BenchServer start(Layout layout, Path directory) throws IOException, InterruptedException;
+    BenchServer start(Layout layout, int diskCount, Path directory)
+            throws IOException, InterruptedException;
 
     /** Takes disks from the server in a directory. They stay down. */
     void pullDisks(Path directory, int count) throws IOException;

@@ -25,8 +25,9 @@ record Series(
         Usage betweenTurns,
         double idleCores,
         List<Double> firstMs) {
-    /** A burst of requests, and the CPU time used while it ran. */
-    record Turn(Burst burst, double serverCpuSeconds, double clientCpuSeconds) {}
+    /** A burst of requests, and the work that was done while it ran. */
+    record Turn(
+            Burst burst, double serverCpuSeconds, double clientCpuSeconds, DeviceWork devices) {}
 
     Series {
         turns = List.copyOf(turns);
@@ -50,6 +51,14 @@ record Series(
 
     double clientCpuSeconds(int round) {
         return turns.get(round).clientCpuSeconds() / burst(round).count();
+    }
+
+    double flushes(int round) {
+        return turns.get(round).devices().flushes() / burst(round).count();
+    }
+
+    double writtenBytes(int round) {
+        return turns.get(round).devices().writtenBytes() / burst(round).count();
     }
 
     Burst burst(int round) {

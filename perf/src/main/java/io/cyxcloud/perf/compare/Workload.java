@@ -42,6 +42,8 @@ record Workload(
         CPU("CPU time"),
         /** The peer's throughput, divided by the subject's. */
         TIME("elapsed time"),
+        /** The subject's median latency, divided by the peer's. */
+        LATENCY("latency"),
         /** The latency of the subject's first request after a start, divided by its warm p50. */
         FIRST("first to warm");
 
@@ -57,19 +59,34 @@ record Workload(
     }
 
     /**
-     * The workloads to compare with MinIO, in running order. The smallest PUT is last, so that the
-     * packing of its objects a minute later is charged to it.
+     * The workloads to compare with MinIO on four disks, in running order. The smallest PUT is
+     * last, so that the packing of its objects a minute later is charged to it.
      */
     static final List<Workload> AGAINST_MINIO =
             List.of(
-                    of("put-16mib", Verb.PUT, 16 * MIB).expect(Metric.CPU, 1.75),
-                    of("get-16mib", Verb.GET, 16 * MIB).expect(Metric.CPU, 1.25),
-                    of("put-1mib", Verb.PUT, MIB).expect(Metric.CPU, 0.75),
-                    of("get-1mib", Verb.GET, MIB).expect(Metric.CPU, 1.0),
-                    of("put-64kib", Verb.PUT, 64 * KIB).expect(Metric.CPU, 0.33),
-                    of("get-64kib", Verb.GET, 64 * KIB).expect(Metric.CPU, 0.6),
-                    of("get-4kib", Verb.GET, 4 * KIB).expect(Metric.CPU, 0.35),
-                    of("put-4kib", Verb.PUT, 4 * KIB).expect(Metric.CPU, 0.15));
+                    of("put-16mib", Verb.PUT, 16 * MIB).expect(Metric.CPU, 1.5),
+                    of("get-16mib", Verb.GET, 16 * MIB).expect(Metric.CPU, 0.9),
+                    of("put-1mib", Verb.PUT, MIB).expect(Metric.CPU, 1.0),
+                    of("get-1mib", Verb.GET, MIB).expect(Metric.CPU, 0.6),
+                    of("put-64kib", Verb.PUT, 64 * KIB).expect(Metric.CPU, 0.7),
+                    of("get-64kib", Verb.GET, 64 * KIB).expect(Metric.CPU, 0.5),
+                    of("get-4kib", Verb.GET, 4 * KIB).expect(Metric.CPU, 0.5),
+                    of("put-4kib", Verb.PUT, 4 * KIB).expect(Metric.CPU, 0.5));
+
+    /** The same for disks with a slow flush. */
+    static final List<Workload> ON_SLOW_DISKS =
+            List.of(
+                    of("put-1mib-x1", Verb.PUT, MIB).inFlight(1).expect(Metric.LATENCY, 2.5),
+                    of("put-1mib-x8", Verb.PUT, MIB).expect(Metric.TIME, 1 / 0.6),
+                    of("put-64kib-x1", Verb.PUT, 64 * KIB).inFlight(1).expect(Metric.LATENCY, 3),
+                    of("put-64kib-x8", Verb.PUT, 64 * KIB).expect(Metric.TIME, 1 / 0.6),
+                    of("put-64kib-x64", Verb.PUT, 64 * KIB)
+                            .inFlight(64)
+                            .expect(Metric.TIME, 1 / 1.5),
+                    of("put-4kib-x8", Verb.PUT, 4 * KIB).expect(Metric.TIME, 1),
+                    of("put-4kib-x64", Verb.PUT, 4 * KIB)
+                            .inFlight(64)
+                            .expect(Metric.TIME, 1 / 1.5));
 
     /**
      * The workloads to compare with another checkout, in running order. Pulled disks stay down, so

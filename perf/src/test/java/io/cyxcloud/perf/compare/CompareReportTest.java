@@ -22,10 +22,15 @@ class CompareReportTest {
     private static final Workload PUT = Workload.of("put", Verb.PUT, 4_096);
     private static final Series SUBJECT = series("A", turn(100, 1), turn(100, 4), turn(200, 4));
     private static final Series PEER = series("B", turn(50, 2), turn(50, 1), turn(50, 2));
-    private static final Turn FAILED = new Turn(new Burst(0, 2, 0, 0, Map.of("timeout", 8L)), 1, 1);
+    private static final Turn FAILED =
+            new Turn(new Burst(0, 2, 0, 0, Map.of("timeout", 8L)), 1, 1, DeviceWork.UNKNOWN);
 
     private static Turn turn(long count, double cpuSeconds) {
-        return new Turn(new Burst(count, 2, 10, 30, Map.of()), cpuSeconds, 0.1);
+        return new Turn(
+                new Burst(count, 2, 10, 30, Map.of()),
+                cpuSeconds,
+                0.1,
+                new DeviceWork(800, 409_600));
     }
 
     private static Series series(String name, Turn... turns) {
@@ -40,6 +45,7 @@ class CompareReportTest {
     void ratiosAreTakenWithinEachRound() {
         assertThat(compare(Metric.CPU, 1).ratio()).isEqualTo(new Ratio(0.5, 0.25, 2));
         assertThat(compare(Metric.TIME, 1).ratio()).isEqualTo(new Ratio(0.5, 0.25, 0.5));
+        assertThat(compare(Metric.LATENCY, 3).ratio()).isEqualTo(new Ratio(1, 1, 1));
         assertThat(compare(Metric.FIRST, 3).ratio()).isEqualTo(new Ratio(4, 2, 5));
         assertThat(compare(Metric.CPU, 1).throughputRatio()).isEqualTo(new Ratio(2, 2, 4));
     }
@@ -73,7 +79,7 @@ class CompareReportTest {
         assertThat(report.markdown().replaceAll(" +", " "))
                 .contains(
                         "- A: 1.0\n",
-                        "| put | A | 50 | 0.205 | 10 | 30 | 20 ms | 0.0% | 1 ms |",
+                        "| put | A | 50 | 0.205 | 10 | 30 | 20 ms | 0.0% | 1 ms | 8 | 4 |",
                         "| put | 2 (2 to 4) | CPU time | 0.5 (0.25 to 2) | 0.4 | missed |",
                         "Failed requests of A in put: {timeout=24}.");
         JsonNode first = Json.MAPPER.readTree(report.json()).at("/workloads/0");

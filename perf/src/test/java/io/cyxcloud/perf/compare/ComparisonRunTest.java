@@ -87,6 +87,7 @@ class ComparisonRunTest {
         ComparePlan plan =
                 new ComparePlan(
                         List.of(workloads),
+                        Disks.WIDE,
                         2,
                         Duration.ZERO,
                         Duration.ofMillis(50),
@@ -216,6 +217,8 @@ class ComparisonRunTest {
         assertThat(err.toString()).contains("Install the MinIO server");
         assertThat(command("--workloads=get-16mib-degraded")).isEqualTo(2);
         assertThat(err.toString()).contains("is not one of", "put-4kib");
+        assertThat(command("--baseline=" + root.resolve("B"), "--disks=4")).isEqualTo(2);
+        assertThat(err.toString()).contains("get-16mib-degraded needs 14 plain directories");
         assertThat(command("--warmup-seconds=61")).isEqualTo(2);
         assertThat(err.toString()).contains("expected 0 to 60");
         assertThat(command("--baseline=" + root)).isEqualTo(2);

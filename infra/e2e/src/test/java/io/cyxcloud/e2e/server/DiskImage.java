@@ -42,6 +42,12 @@ final class DiskImage implements AutoCloseable {
         return root;
     }
 
+    /** Makes unsynced tails of random lengths durable, and all changes to directories. */
+    void writeBackSome(long seed) throws IOException {
+        Shell.run(
+                "python3", "src/test/python/write_back.py", root.toString(), String.valueOf(seed));
+    }
+
     /** Discards everything that is not synced, and mounts again. No file may be open. */
     void cutPower() throws IOException {
         Path canary = Files.writeString(root.resolve("canary"), "not synced");
@@ -99,18 +105,7 @@ final class DiskImage implements AutoCloseable {
      */
     void remountWithDelay() throws IOException {
         close();
-        setFlushTime(0);
-        Shell.script(
-"""
-cc -O2 src/test/c/slow-disk.c -o $1.program $(pkgconf --cflags --libs fuse3)
-touch $1.slow
-$1.program $1 $1.delay $1.slow
-mount -o $3 $1.slow $2
-umount --lazy $1.slow # the program ends with the loop device
-""",
-                image,
-                root,
-                OPTIONS);
+        Shell.run("../../perf/slow-disk/mount", image.toString(), root.toString(), "0", OPTIONS);
     }
 
     void setFlushTime(int ms) throws IOException {

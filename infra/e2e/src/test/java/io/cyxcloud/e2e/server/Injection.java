@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.e2e.server.ServerCluster.Machine;
 import io.cyxcloud.e2e.support.Shell;
+import io.cyxcloud.server.broker.JournalFile;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.testkit.FileDamage;
 import io.cyxcloud.testkit.cluster.TestServer;
@@ -118,6 +119,16 @@ record Injection(
         });
     }
 
+    /** The kernel has written a different part of each file's unsynced data. */
+    void cutPowerDuringWriteBack() throws Exception {
+        crashAll(() -> {
+            for (DiskImage image : allDisks()) {
+                image.writeBackSome(random.nextLong());
+            }
+            cluster.cutPower();
+        });
+    }
+
     void cutPowerDuringCheckpoints() throws Exception {
         cluster.killAll();
         start(cluster.machines(), "--set", "log.checkpointEvery=1s", "--set", "log.backupEvery=1s");
@@ -148,6 +159,9 @@ record Injection(
 
     void damage(FileDamage kind, double share) throws IOException {
         TestServer.report("%s in %.0f%% of the files".formatted(kind, 100 * share));
+        if (random.nextBoolean()) { // or the journal mends recent records without other replicas
+            JournalFile.replay(Disk.in(disk.root()).orElseThrow().log());
+        }
         kind.applyToTree(disk.root(), share, random);
     }
 

@@ -178,6 +178,20 @@ final class ServerCluster implements AutoCloseable {
         return found(add(diskCount, List.of(), QUICK_START));
     }
 
+    /** Starts the first machine, and slows down its disks' flushes once it is healthy. */
+    Machine foundOnSlowDisks(int diskCount, int flushMs) throws IOException, InterruptedException {
+        Machine first = add(diskCount, List.of(), QUICK_START);
+        for (DiskImage image : first.images) {
+            image.remountWithDelay();
+        }
+        var _ = found(first);
+        var _ = awaitHealthy(diskCount);
+        for (DiskImage image : first.images) {
+            image.setFlushTime(flushMs);
+        }
+        return first;
+    }
+
     /** Starts the first machine with limited memory, and with fast kernels. */
     Machine found(int diskCount, MemoryLimit memory) throws IOException {
         return found(add(diskCount, memory.wrapper(), ShortLivedJvmFlags.FLAGS));

@@ -18,9 +18,10 @@ class ServerFaultsIT {
     void oneMachineSurvivesCrashesAndDamage(@TempDir Path directory) throws Exception {
         try (FaultHarness harness = new FaultHarness(directory, "1x4")) {
             harness.start();
-            // First, because one replica may lead all partitions after a restart.
+
             harness.inject(Fault.LOG_DAMAGE);
             harness.inject(Fault.POWER_CUT_AFTER_KEY_CHANGES);
+            harness.inject(Fault.POWER_CUT_DURING_WRITE_BACK);
             harness.inject(Fault.BIT_FLIPS);
             harness.audit();
             harness.finish();

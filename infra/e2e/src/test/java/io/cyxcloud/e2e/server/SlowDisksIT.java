@@ -1,0 +1,58 @@
+package io.cyxcloud.e2e.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.perf.compare.DeviceWork;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+
+/** Counts the device flushes of a server on four disks that flush as slowly as hard disks. */
+@Tag("faults")
+class SlowDisksIT {
+    private static final int FLUSH_MS = 8;
+    private static final int PUT_COUNT = 101;
+
+    @Test
+    void aPutFlushesEveryReplicaAndLittleElse(@TempDir Path directory) throws Exception {
+        try (ServerCluster cluster = ServerCluster.onImages(directory)) {
+            ServerCluster.Machine machine = cluster.foundOnSlowDisks(4, FLUSH_MS);
+            List<Path> disks = machine.server().disks();
+            var root =
+                    StaticCredentialsProvider.create(
+                            AwsBasicCredentials.create(
+                                    TestServer.ROOT.accessKey(), TestServer.ROOT.secret()));
+            try (var s3 =
+                    new TestBucketClient(machine.endpoint(), root, ServerCluster.BUCKET, 10)) {
+                var _ = medianFlushes(s3, disks, 32 << 10); // a warm-up
+                // An inline object has no shards, so these are the syncs of the three log replicas.
+                assertThat(medianFlushes(s3, disks, 4 << 10)).isBetween(3.0, 9.0);
+                assertThat(medianFlushes(s3, disks, 64 << 10)).isLessThanOrEqualTo(20);
+            }
+        }
+    }
+
+    /** The mean would depend on the host's speed, because periodic work is spread over the PUTs. */
+    private static double medianFlushes(TestBucketClient s3, List<Path> disks, int sizeBytes)
+            throws IOException {
+        double[] counts = new double[PUT_COUNT];
+        DeviceWork before = DeviceWork.read(disks);
+        for (int i = 0; i < counts.length; i++) {
+            s3.put(sizeBytes + "/" + i, sizeBytes);
+            DeviceWork after = DeviceWork.read(disks);
+            counts[i] = after.minus(before).flushes();
+            before = after;
+        }
+        Arrays.sort(counts);
+        TestServer.report("flushes per PUT of " + sizeBytes + " bytes: " + Arrays.toString(counts));
+        return counts[PUT_COUNT / 2];
+    }
+}
