@@ -157,7 +157,8 @@ public record BrokerDirectory(Path path) {
     /**
      * Kafka 4.2.2 only renames the partitions that were taken from a broker while it was down. They
      * would keep their space, and the records of erased objects, for ever. Call it once the broker
-     * has started.
+     * has started, and only if its controller's log was verified: if that is lost, every partition
+     * is a stray.
      */
     void deleteStrayPartitions() throws IOException {
         try (var strays = Files.newDirectoryStream(path, "*-stray")) {

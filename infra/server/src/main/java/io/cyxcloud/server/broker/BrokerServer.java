@@ -121,15 +121,7 @@ public final class BrokerServer implements AutoCloseable {
         server.startup();
         LOG.info("broker listens on {}:{}", config.host(), config.port());
         reserve.start();
-        BrokerServer started = new BrokerServer(server, reserve);
-        try {
-            new BrokerDirectory(directory).deleteStrayPartitions();
-        } catch (IOException e) {
-            started.close();
-            throw new OperatorException(
-                    "cannot delete a stray partition in " + directory + ": " + e, e);
-        }
-        return started;
+        return new BrokerServer(server, reserve);
     }
 
     /** Generates the id for a new Kafka cluster. */
