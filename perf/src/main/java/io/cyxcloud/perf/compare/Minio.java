@@ -69,7 +69,7 @@ record Minio(Path program) implements Product {
                 ServerProcess.firstLineOf(program.toString(), "--version")
                         .map(line -> line.replaceAll("^.* version | \\(.*$", ""))
                         .orElse("unknown version");
-        return version + ",  encryption";
+        return version + ", encryption";
     }
 
     @Override

@@ -129,7 +129,6 @@ public final class StatusCommand implements Callable<Integer> {
 
     private Output requestFromApi() throws Exception {
         boolean isRemote = options.remote().isPresent();
-
         if (api == null) {
             api = new StatusSource<>(Duration.ZERO, this::connect);
         }

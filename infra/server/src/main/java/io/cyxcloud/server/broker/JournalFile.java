@@ -72,7 +72,6 @@ public final class JournalFile implements AutoCloseable {
             FileChannel channel =
                     FileChannel.open(staged, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             try {
-
                 JournalFile file = new JournalFile(path, channel, isInUse);
                 file.usedBlocks = BLOCK_COUNT;
                 file.clear();

@@ -89,7 +89,6 @@ final class JournaledReplicas extends ReplicaManager {
             TopicPartition name, TopicsDelta delta, Uuid topicId) {
         Option<Tuple2<Partition, Object>> found = super.getOrCreatePartition(name, delta, topicId);
         if (found.isDefined() && found.get()._1().log().isEmpty()) {
-
             UnifiedLog log =
                     logManager()
                             .getOrCreateLog(

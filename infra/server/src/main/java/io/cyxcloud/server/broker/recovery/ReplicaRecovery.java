@@ -94,7 +94,6 @@ public final class ReplicaRecovery {
 
     public ReplicaRecovery(ReplicaFiles files, List<Peer> peers, Quorum quorum) throws IOException {
         this.files = files;
-
         this.marks = CommitMarks.read(files.root());
         this.peers = new ArrayList<>(peers);
         this.quorum = quorum;
