@@ -36,7 +36,11 @@ public final class ImportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         restore.restore(
-                spec, broker.awaitBroker("log").kafka(), ArchiveLocation.open(location), List::of);
+                spec,
+                broker.awaitBroker("log").kafka(),
+                ArchiveLocation.open(location),
+                List.of(),
+                List::of);
         return 0;
     }
 }

@@ -40,7 +40,9 @@ final class LogReport {
                         result.rowCount(),
                         result.recordCount(),
                         result.log(),
-                        Instant.ofEpochMilli(result.recoveryPointMs()),
+                        result.recoveryPointMs() == 0
+                                ? "none, because there was no backup"
+                                : Instant.ofEpochMilli(result.recoveryPointMs()),
                         later(result.replicas()));
     }
 

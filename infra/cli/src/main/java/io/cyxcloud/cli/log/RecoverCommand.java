@@ -92,7 +92,9 @@ public final class RecoverCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         boolean isOfServers = directories.stream().anyMatch(DiskLabel::existsIn);
         if ((!lost.isEmpty() || isDamaged) && !isOfServers) {
-            throw new OperatorException("--lost and --damaged apply only to the disks of servers");
+            throw new OperatorException(
+                    "--lost and --damaged apply only to servers: list all their disks, as in"
+                            + " 'cyxcloud log recover --damaged /mnt/d1 /mnt/d2'");
         }
         if (directories.isEmpty() && nodes.isEmpty()) {
             throw new OperatorException("specify the disks, the nodes' directories or --node");
@@ -111,7 +113,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 nodes.isEmpty()
                         ? NodeBackup.ofDisks(config, directories, this::progress)
                         : NodeBackup.ofNodes(config, endpoints)) {
-            recover(kafka, backup, List::of);
+            recover(kafka, backup, List.of(), List::of);
         }
         progress("Next: delete repair.dataDir of each repair role, and start all roles.");
         return 0;
@@ -148,6 +150,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 recover(
                         config.kafka(),
                         backup,
+                        isDamaged ? ForeignReplicas.all(disks) : List.of(),
                         () -> {
                             machine.startEmptyLog(recovery);
                             return ForeignReplicas.directories(disks, machine.roster());
@@ -158,7 +161,11 @@ public final class RecoverCommand implements Callable<Integer> {
         progress("Next: start 'cyxcloud server' on every machine.");
     }
 
-    private void recover(CyxConfig.Kafka kafka, NodeBackup backup, RestoreOptions.Brokers brokers)
+    private void recover(
+            CyxConfig.Kafka kafka,
+            NodeBackup backup,
+            List<Path> replicas,
+            RestoreOptions.Brokers brokers)
             throws InterruptedException {
         try {
             int count = backup.unreadableCount();
@@ -171,7 +178,7 @@ public final class RecoverCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new OperatorException(String.valueOf(e.getMessage()), e);
         }
-        restore.restore(spec, kafka, backup, brokers);
+        restore.restore(spec, kafka, backup, replicas, brokers);
         progress(
                 "The shards of lost writes are deleted after placement.unplacedRetention. Until"
                         + " then, 'cyxcloud salvage' can read them.");

@@ -5,11 +5,13 @@ import io.cyxcloud.server.backup.BackupStore;
 import io.cyxcloud.server.backup.core.LogId;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.tools.restore.EmptyBackup;
 import io.cyxcloud.tools.restore.LogRestore;
 import io.cyxcloud.tools.restore.RestorePlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,13 +38,27 @@ final class RestoreOptions {
         List<Path> start() throws IOException, InterruptedException;
     }
 
-    /** Verifies the source, then starts the brokers, restores, and prints the recovery point. */
-    void restore(CommandSpec spec, CyxConfig.Kafka kafka, BackupStore source, Brokers brokers)
+    /**
+     * Verifies the source, then starts the brokers, restores, and prints the recovery point.
+     *
+     * @param replicas stopped replicas, which are enough if their log has had no backup
+     */
+    void restore(
+            CommandSpec spec,
+            CyxConfig.Kafka kafka,
+            BackupStore source,
+            List<Path> replicas,
+            Brokers brokers)
             throws InterruptedException {
         LogRestore.Result result;
         try {
             LogRestore restore = new LogRestore(kafka, line -> LogReport.progress(spec, line));
-            RestorePlan plan = restore.plan(source, parse(log), acceptLoss);
+            Optional<RestorePlan> empty =
+                    log == null && !replicas.isEmpty()
+                            ? EmptyBackup.plan(source, replicas)
+                            : Optional.empty();
+            RestorePlan plan =
+                    empty.isPresent() ? empty.get() : restore.plan(source, parse(log), acceptLoss);
             result = restore.restore(source, plan, brokers.start());
         } catch (LogUnavailableException | KafkaException | IOException e) {
             throw new OperatorException("the restore failed: " + e.getMessage(), e);

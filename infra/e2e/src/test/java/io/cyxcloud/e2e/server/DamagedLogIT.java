@@ -76,6 +76,7 @@ class DamagedLogIT {
             server.awaitReady();
             objects.createBucket();
             Map<String, Integer> sizes = new HashMap<>(put(objects, 0, 16));
+            loseTheJournalBeforeTheFirstBackup(server, options);
             Path segment = segmentWithCommands(disk);
             var _ = server.output("log", "checkpoint");
             sizes.putAll(put(objects, 8, 24));
@@ -161,6 +162,22 @@ class DamagedLogIT {
             machine.startEmptyLog(
                     new Recovery(List.of(Disk.in(disk).orElseThrow()), List.of(), true));
         }
+    }
+
+    private static void loseTheJournalBeforeTheFirstBackup(TestServer server, List<String> options)
+            throws Exception {
+        Path disk = server.disks().getFirst();
+        server.kill();
+        Files.delete(disk.resolve("log/m1-d1/journal"));
+        server.start(options);
+        await().atMost(TestServer.WAIT_MAX)
+                .until(server::output, output -> output.contains("its journal is damaged"));
+        server.kill();
+
+        assertThat(server.output("log", "recover", "--damaged", disk.toString()))
+                .contains("there was no backup", "any records from offset");
+        server.start(options);
+        server.awaitReady();
     }
 
     /** Kills the server when the derived topics are deleted, and runs the command again. */

@@ -90,7 +90,9 @@ public record RestorePlan(
         }
         ManifestChain chain = backup.steps();
         for (StepManifest step : steps) {
-            chain.records(step).forEach(sink);
+            if (step.recordCount() > 0) {
+                chain.records(step).forEach(sink);
+            }
         }
     }
 

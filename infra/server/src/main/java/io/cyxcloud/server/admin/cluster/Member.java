@@ -87,6 +87,7 @@ record Member(Roster roster, MachineEntry machine, @Nullable DiskEntry disk) {
     void checkDrained(Predicate<NodeId> isEmpty) {
         requireNotLast();
         if (!isDraining() || holdsLog() || !nodes().stream().allMatch(isEmpty)) {
+            checkDrain(); // a failed disk needs other advice
             throw new OperatorException(
                     "%1$s is not drained: run 'cyxcloud machine drain %1$s' until it finishes, or use --lost if it is gone for good"
                             .formatted(name()));

@@ -6,6 +6,7 @@ import io.cyxcloud.server.broker.recovery.core.PartitionCopy;
 import io.cyxcloud.server.broker.recovery.core.PartitionCopy.Run;
 import io.cyxcloud.server.broker.recovery.core.RepairPlan.Piece;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -77,6 +78,27 @@ public final class PartitionRemains {
                         }
                     });
         }
+    }
+
+    /** Returns the number of consecutive partitions of a topic in a replica's directory. */
+    public static int partitionCount(Path directory, String topic) {
+        int count = 0;
+        while (Files.isDirectory(directory.resolve(topic + "-" + count))) {
+            count++;
+        }
+        return count;
+    }
+
+    /** Returns the topic id in a partition's directory, which may be damaged or empty. */
+    public static String topicId(Path directory, TopicPartition name) throws IOException {
+        return CheckpointTable.text(
+                        directory.resolve(name.toString()).resolve(ReplicaFiles.TOPIC_ID))
+                .replaceFirst("(?s).* ", "");
+    }
+
+    /** Returns whether a replica has deleted the partition's first records. */
+    public boolean isTruncated() {
+        return scans.stream().anyMatch(scan -> scan.copy().start() > 0);
     }
 
     /** Returns the offset after the last intact record. */
@@ -199,8 +221,7 @@ public final class PartitionRemains {
     private PartitionScan open(ReplicaFiles replica) throws IOException {
         // The id selects the replica's record of how far the partition had reached.
         String id =
-                CheckpointTable.text(replica.directory(partition).resolve(ReplicaFiles.TOPIC_ID))
-                        .replaceFirst("(?s).* ", "");
+                topicId(replica.root(), new TopicPartition(partition.topic(), partition.index()));
         PartitionScan scan =
                 replica.scanner()
                         .open(new LogPartition(partition.topic(), partition.index(), id, false));

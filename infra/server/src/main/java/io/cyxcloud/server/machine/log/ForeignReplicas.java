@@ -54,6 +54,14 @@ public final class ForeignReplicas {
         return directories;
     }
 
+    /** Returns the disks' replicas of all logs, those that were set aside first. */
+    public static List<Path> all(List<Disk> disks) {
+        return Stream.concat(
+                        disks.stream().flatMap(disk -> kept(disk).stream()),
+                        disks.stream().map(Disk::log).filter(Files::isDirectory))
+                .toList();
+    }
+
     private static List<Path> kept(Disk disk) {
         return Stream.ofNullable(disk.log().resolveSibling(".").toFile().list())
                 .flatMap(Arrays::stream)
