@@ -209,8 +209,9 @@ class ArchitectureTest {
     /** Code that must survive a power cut writes through {@code DurableFiles}. */
     @Test
     void onlyListedClassesWriteFilesDirectly() {
-        // metrics files are written at every start; documents can be generated again
-        String disposable = "ProcessMonitor|ManualCommand|SimulateCommand|MigrationReport";
+        // metrics files and positions are written at every start; documents can be generated again
+        String disposable =
+                "ProcessMonitor|ManualCommand|SimulateCommand|MigrationReport|StoreDirectory|DiskLock";
         String syncedAfterwards = "Salvage|ReconcileCommand";
         String writes = "write|writeString|move|copy|newOutputStream|newBufferedWriter";
         noClasses()

@@ -3,6 +3,8 @@ package io.cyxcloud.placement.integrity;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.StreamsClients;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.runtime.AggregateKind;
+import io.cyxcloud.placement.runtime.CommitPace;
 import io.cyxcloud.placement.runtime.LogEvidence;
 import io.cyxcloud.placement.runtime.SourceSeek;
 import io.cyxcloud.placement.store.live.ChangelogWrites;
@@ -29,6 +31,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.streams.processor.TaskId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,13 +92,31 @@ public final class FoldClients extends StreamsClients implements SourceSeek {
         return member(
                 new KafkaConsumer<>(
                         config, new ByteArrayDeserializer(), new ByteArrayDeserializer()) {
+                    private Set<TopicPartition> assigned = Set.of();
+
                     @Override
                     public ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
                         POLLED.set(this); // a thread polls before it is assigned its first task
                         stores.onPoll();
-                        return super.poll(timeout);
+                        ConsumerRecords<byte[], byte[]> records = super.poll(timeout);
+                        Set<TopicPartition> current = assignment();
+                        if (!current.equals(assigned)) {
+                            assigned = current;
+                            current.forEach(FoldClients.this::prepareStore);
+                        }
+                        CommitPace.ofThread().onPoll(System.nanoTime());
+                        return records;
                     }
                 });
+    }
+
+    /** Kafka Streams opens one task after another, and each store waits for a dozen syncs. */
+    private void prepareStore(TopicPartition input) {
+        for (AggregateKind kind : AggregateKind.values()) {
+            if (kind.inputs().getFirst().equals(input.topic())) {
+                stores.prepare(kind.store(), new TaskId(kind.ordinal(), input.partition()));
+            }
+        }
     }
 
     @Override
@@ -143,6 +164,7 @@ public final class FoldClients extends StreamsClients implements SourceSeek {
                 super.commitTransaction();
                 writes.onCommitted();
                 commits.onCommitted();
+                CommitPace.ofThread().onCommitted(System.nanoTime());
             }
         };
     }

@@ -16,8 +16,13 @@ import org.apache.kafka.common.TopicPartition;
  * change. Confined to the producer's stream thread.
  */
 final class OffsetCommits {
-    /** Bounds the heartbeats that the next owner reads again. */
+    /**
+     * The next owner reads the heartbeats of this time again, or {@link #DEFERRED_COUNT} if that is
+     * more.
+     */
     static final Duration DEFERRAL_MAX = Duration.ofSeconds(30);
+
+    static final int DEFERRED_COUNT = 2_000;
 
     private final String heartbeats;
     private final Map<TopicPartition, Long> committed = new HashMap<>();
@@ -69,7 +74,8 @@ final class OffsetCommits {
         }
         return offset > before
                 && (!isHeartbeats(partition)
-                        || nowNs - heartbeatsCommittedNs >= DEFERRAL_MAX.toNanos());
+                        || (offset - before >= DEFERRED_COUNT
+                                && nowNs - heartbeatsCommittedNs >= DEFERRAL_MAX.toNanos()));
     }
 
     private boolean isHeartbeats(TopicPartition partition) {

@@ -30,6 +30,7 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
     private final SourceSeek consumer;
     private final EmittedOffsets emittedOffsets;
     private final boolean isReplay;
+    private final Runnable commitRequest = this::requestCommit;
 
     // Kafka Streams reuses the instance after an aborted transaction, so init() sets all of these.
     private ProcessorContext<SinkKey, byte[]> task;
@@ -96,6 +97,9 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
         int source = inputs.indexOf(at.topic());
         RecordAnchor anchor = RecordAnchor.of(at.offset(), record.key(), record.value());
         boolean isNew = positions == null || positions.isNew(source, anchor);
+        if (positions != null) {
+            onChange();
+        }
         if (positions != null && positions.hasLostAnchor() && kind.repliesToCommands()) {
             OpenPartition<?> open = aggregate.progress().getFirst();
             open.publish(Math.max(open.applied(), at.offset()), null); // Releases waiting reads.
@@ -111,6 +115,7 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
 
     @Override
     public void close() {
+        CommitPace.ofThread().cancel(commitRequest);
         aggregate.progress().forEach(OpenPartition::close);
     }
 
@@ -165,6 +170,17 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
     }
 
     private void forward(Output output) {
+        onChange();
         task.forward(output.record(), kind.sink(output.topic()));
+    }
+
+    private void onChange() {
+        if (!isReplay) {
+            CommitPace.ofThread().onChange(kind, commitRequest, System.nanoTime());
+        }
+    }
+
+    private void requestCommit() {
+        task.commit();
     }
 }

@@ -24,10 +24,10 @@ import org.apache.kafka.streams.StreamsConfig;
  */
 final class StreamsProperties {
     /**
-     * Derived events become visible at this interval. Each commit blocks its thread for about 8 ms
-     * and costs the broker and the instance as much as a dozen commands, regardless of its size.
+     * Derived events become visible at this interval under load, and otherwise as {@code
+     * CommitPace} decides.
      */
-    private static final int COMMIT_INTERVAL_MS = 400;
+    private static final int COMMIT_INTERVAL_MS = 1_500;
 
     /** The producer buffer memory, divided among all stream threads. */
     private static final long UNSENT_BYTES_MAX = 128L << 20;

@@ -14,9 +14,11 @@ class OffsetCommitsTest {
     void defersHeartbeatsUpToTheLimit() {
         long limitNs = OffsetCommits.DEFERRAL_MAX.toNanos();
         assertThat(commit(4, 0, 0)).isTrue();
-        assertThat(commit(8, 0, limitNs - 1)).isFalse();
-        assertThat(commit(12, 0, limitNs)).isTrue();
-        assertThat(commit(12, 0, 5 * limitNs)).as("only a punctuation").isFalse();
+        long end = 4L + OffsetCommits.DEFERRED_COUNT;
+        assertThat(commit(end, 0, limitNs - 1)).isFalse();
+        assertThat(commit(end, 0, limitNs)).isTrue();
+        assertThat(commit(end + 4, 0, 3 * limitNs)).as("a small cluster").isFalse();
+        assertThat(commit(end, 0, 5 * limitNs)).as("only a punctuation").isFalse();
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +37,7 @@ final class DurableStore {
     private final String task;
     private final String topicId;
     private final OpenStore store;
-    private final Thread opener = Thread.currentThread();
+    private volatile @Nullable Thread opener;
     private volatile Compaction compaction;
 
     // guarded by this
@@ -70,8 +71,7 @@ final class DurableStore {
             if (start.snapshot().isPresent()) {
                 directory.linkLive(start.snapshot().get());
             }
-            directory.announce(
-                    task, start.snapshot().map(Snapshot::position).orElse(ChangelogPosition.START));
+
             RocksStore rows =
                     start.snapshot().isPresent()
                             ? RocksStore.openSnapshot(directory.live(), budgetBytes)
@@ -88,13 +88,19 @@ final class DurableStore {
         }
     }
 
+    /** Gives the store to a task of the calling thread. */
+    void claim() throws IOException {
+        directory.announce(task, store.position());
+        opener = Thread.currentThread();
+    }
+
     OpenStore store() {
         return store;
     }
 
     /** Returns whether the store belongs to a task of the calling thread. */
     boolean isOpenedByCaller() {
-        return opener.equals(Thread.currentThread());
+        return Thread.currentThread().equals(opener);
     }
 
     Compaction lastCompaction() {

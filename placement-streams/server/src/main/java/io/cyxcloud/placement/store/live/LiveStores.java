@@ -197,6 +197,11 @@ public final class LiveStores implements AutoCloseable {
         return open == null ? null : open.store();
     }
 
+    /** Begins to open the store of a task that is about to start, unless it is open. */
+    public void prepare(String store, TaskId task) {
+        slot(store, task.partition()).beginPreparation(task.toString());
+    }
+
     /**
      * Opens a task's store. A standby does not wait for it, because a failover assigns new standbys
      * together with the partitions for which requests are waiting.

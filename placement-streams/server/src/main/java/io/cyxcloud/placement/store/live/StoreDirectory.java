@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -118,8 +118,18 @@ record StoreDirectory(Path root, Path tasks, TopicPartition changelog) {
     void announce(String task, ChangelogPosition position) throws IOException {
         Path directory = Files.createDirectories(tasks.resolve(task));
         long last = position.next() == 0 ? OffsetCheckpoint.OFFSET_UNKNOWN : position.next() - 1;
-        new OffsetCheckpoint(directory.resolve(STREAMS_CHECKPOINT).toFile())
-                .write(Map.of(changelog, last));
+        // OffsetCheckpoint would sync the file, which is deleted at the next start.
+        Path staged =
+                Files.writeString(
+                        directory.resolve(STREAMS_CHECKPOINT + ".part"),
+                        "0\n1\n"
+                                + changelog.topic()
+                                + " "
+                                + changelog.partition()
+                                + " "
+                                + last
+                                + "\n");
+        Files.move(staged, directory.resolve(STREAMS_CHECKPOINT), StandardCopyOption.ATOMIC_MOVE);
         Files.createDirectories(directory.resolve(STREAMS_PLACEHOLDER));
     }
 

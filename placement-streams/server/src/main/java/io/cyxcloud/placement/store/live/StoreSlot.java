@@ -1,6 +1,5 @@
 package io.cyxcloud.placement.store.live;
 
-import io.cyxcloud.placement.store.live.StorePreparation.Start;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -33,7 +32,8 @@ final class StoreSlot {
 
     // guarded by this
     private @Nullable Thread preparing;
-    private @Nullable Start prepared;
+    private @Nullable DurableStore prepared;
+    private boolean isAwaited;
     private long preparedNs;
     private long usedNs = System.nanoTime();
 
@@ -52,10 +52,23 @@ final class StoreSlot {
         return open;
     }
 
+    /** Starts a preparation, unless the store is open or needs no other. */
+    synchronized void beginPreparation(String task) {
+        usedNs = System.nanoTime();
+        if (open == null
+                && preparing == null
+                && (prepared == null || isOlder(preparedNs, WANTED_FOR))) {
+            discardPrepared();
+            isAwaited = false;
+            preparing =
+                    Thread.ofPlatform().daemon().name("prepare-" + this).start(() -> prepare(task));
+        }
+    }
+
     /**
      * Opens the store, and prepares it first if necessary.
      *
-     * @param timeout applies only to the call that starts the preparation. One that outlasts it can
+     * @param timeout applies only to the first call during a preparation. One that outlasts it can
      *     take minutes, and waiting again would stall the other tasks of the caller's thread
      * @return empty if it is not ready in time; the preparation continues for a later call
      */
@@ -64,27 +77,19 @@ final class StoreSlot {
         if (open != null) {
             return Optional.empty();
         }
-        usedNs = System.nanoTime();
-        if (preparing != null) {
-            return Optional.empty();
-        }
-        if (prepared == null || isOlder(preparedNs, WANTED_FOR)) {
-            prepared = null;
-            preparing =
-                    Thread.ofPlatform().daemon().name("prepare-" + this).start(() -> prepare(task));
-        }
-        long deadlineNs = usedNs + timeout.toNanos();
+        beginPreparation(task);
+        long deadlineNs = usedNs + (isAwaited ? 0 : timeout.toNanos());
+        isAwaited = true;
         while (preparing != null && deadlineNs - System.nanoTime() > 0) {
             TimeUnit.NANOSECONDS.timedWait(this, deadlineNs - System.nanoTime());
         }
-        Start start = prepared;
-        prepared = null;
-        if (start == null) {
+        DurableStore opened = prepared;
+        if (opened == null) {
             return Optional.empty();
         }
         try {
-            DurableStore opened =
-                    DurableStore.open(directory, task, start, context.settings().budgetBytes());
+            opened.claim();
+            prepared = null;
             open = opened;
             failure = "";
             return Optional.of(opened.store());
@@ -128,7 +133,7 @@ final class StoreSlot {
         if (open != null || isPending || !isOlder(usedNs, unusedFor)) {
             return false;
         }
-        prepared = null;
+        discardPrepared();
         failure = "";
         directory.deleteAll();
         return true;
@@ -147,7 +152,14 @@ final class StoreSlot {
         while (preparing != null && deadlineNs - System.nanoTime() > 0) {
             TimeUnit.NANOSECONDS.timedWait(this, deadlineNs - System.nanoTime());
         }
-        prepared = null;
+        discardPrepared();
+    }
+
+    private void discardPrepared() {
+        if (prepared != null) {
+            prepared.close();
+            prepared = null;
+        }
     }
 
     @Override
@@ -158,11 +170,16 @@ final class StoreSlot {
     private void prepare(String task) {
         var preparation =
                 new StorePreparation(store, task, directory, context, text -> progress = text);
-        Start start = null;
+        DurableStore ready = null;
         try {
-            while (start == null && isWanted() && !Thread.currentThread().isInterrupted()) {
+            while (ready == null && isWanted() && !Thread.currentThread().isInterrupted()) {
                 try {
-                    start = preparation.run();
+                    ready =
+                            DurableStore.open(
+                                    directory,
+                                    task,
+                                    preparation.run(),
+                                    context.settings().budgetBytes());
                 } catch (IOException | RuntimeException e) {
                     progress = "";
                     if (!Thread.currentThread().isInterrupted()) {
@@ -174,7 +191,7 @@ final class StoreSlot {
         } catch (InterruptedException _) {
             // The folds are stopping.
         } finally {
-            finishPreparation(start);
+            finishPreparation(ready);
         }
     }
 
@@ -182,8 +199,8 @@ final class StoreSlot {
         return !isOlder(usedNs, WANTED_FOR);
     }
 
-    private synchronized void finishPreparation(@Nullable Start start) {
-        prepared = start;
+    private synchronized void finishPreparation(@Nullable DurableStore ready) {
+        prepared = ready;
         preparedNs = System.nanoTime();
         preparing = null;
         progress = "";

@@ -120,6 +120,20 @@ class LiveStoresTest {
     }
 
     @Test
+    void aStoreIsOpenedAheadOfItsTaskAndClosedIfThatNeverStarts() throws Exception {
+        write("a", "1");
+        slot.close(store);
+        stores.prepare("rows", new TaskId(0, 0));
+        awaitCondition(() -> Files.exists(slot.directory().live().resolve("LOCK")));
+        stores.stop();
+        assertThat(slot.directory().live()).doesNotExist();
+
+        stores.prepare("rows", new TaskId(0, 0));
+        open();
+        assertThat(rows()).isEqualTo(changelog.rows());
+    }
+
+    @Test
     void aStandbyLeavesItsThreadToTheOtherTasksUntilItsStoreIsPrepared() {
         slot.close(store);
         TaskId task = new TaskId(0, 0);

@@ -1,0 +1,69 @@
+package io.cyxcloud.placement.runtime;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Chooses when a stream thread commits ahead of Kafka Streams' interval (D461). A commit holds up
+ * commands for five rounds of syncs, so it waits for a pause between object commands. Changes of
+ * buckets, identities and membership do not wait for one. Times come from {@link System#nanoTime}.
+ * Confined to the stream thread.
+ */
+public final class CommitPace {
+
+    /** A commit costs the brokers and the instance as much as a dozen commands. */
+    static final Duration INTERVAL_MIN = Duration.ofMillis(400);
+
+    /** Longer than a small PUT takes on hard disks, and shorter than an idle poll. */
+    static final Duration PAUSE = Duration.ofMillis(90);
+
+    private static final ThreadLocal<CommitPace> OWN =
+            ThreadLocal.withInitial(() -> new CommitPace(System.nanoTime()));
+
+    private final Set<Runnable> requests = new HashSet<>();
+    private long committedNs;
+    private long commandNs;
+    private boolean isUrgent;
+
+    CommitPace(long nowNs) {
+        committedNs = nowNs;
+        commandNs = nowNs;
+    }
+
+    /** Returns the calling thread's instance. All of its tasks share one transaction. */
+    public static CommitPace ofThread() {
+        return OWN.get();
+    }
+
+    /** Notes that a task has something to commit, and how it asks Kafka Streams to do so. */
+    void onChange(AggregateKind kind, Runnable request, long nowNs) {
+        requests.add(request);
+        switch (kind) {
+            case OBJECTS -> commandNs = nowNs;
+            case CHUNKS -> {}
+            case BUCKETS, IDENTITY, MEMBERSHIP -> isUrgent = true;
+        }
+    }
+
+    /** Forgets a task that has closed. */
+    void cancel(Runnable request) {
+        requests.remove(request);
+    }
+
+    /** Requests a commit if one is due. */
+    public void onPoll(long nowNs) {
+        if (nowNs - committedNs >= INTERVAL_MIN.toNanos()
+                && (isUrgent || nowNs - commandNs >= PAUSE.toNanos())) {
+            requests.forEach(Runnable::run);
+        }
+    }
+
+    public void onCommitted(long nowNs) {
+        if (!requests.isEmpty()) {
+            committedNs = nowNs;
+        }
+        requests.clear();
+        isUrgent = false;
+    }
+}
