@@ -69,6 +69,11 @@ public final class TopicDefinition {
         return TRANSIENT.stream().anyMatch(topic -> topic.name().equals(name));
     }
 
+    /** Returns whether a server acknowledges a topic's records before it syncs them (D462). */
+    public static boolean isUnsynced(String name) {
+        return Topics.HEARTBEATS.name().equals(name);
+    }
+
     /** Returns whether Kafka deletes the topic's oldest records when it exceeds a size. */
     public static boolean expiresBySize(Topic<?> topic) {
         return topic.retention() == Topic.TopicRetention.DAYS || topic.equals(Topics.QUARANTINE);

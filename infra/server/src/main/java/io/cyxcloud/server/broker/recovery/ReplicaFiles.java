@@ -57,7 +57,8 @@ public record ReplicaFiles(Path root) implements ReplicaSource {
                 isKnown ? directory.nodeId().orElse(UNKNOWN) : UNKNOWN,
                 election.map(ElectionState::epoch).orElse(UNKNOWN),
                 election.map(ElectionState::leaderIdOrSentinel).orElse(UNKNOWN),
-                scanner().open(LogPartition.CONTROLLER).readFrom(0).copy());
+                scanner().open(LogPartition.CONTROLLER).readFrom(0).copy(),
+                JournalFile.isLost(root));
     }
 
     @Override

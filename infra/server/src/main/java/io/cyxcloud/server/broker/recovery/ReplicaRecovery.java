@@ -10,6 +10,7 @@ import io.cyxcloud.server.broker.TopicDefinition;
 import io.cyxcloud.server.broker.recovery.ReplicaSource.Suffix;
 import io.cyxcloud.server.broker.recovery.ReplicaSource.Summary;
 import io.cyxcloud.server.broker.recovery.core.PartitionCopy;
+import io.cyxcloud.server.broker.recovery.core.PartitionCopy.Run;
 import io.cyxcloud.server.broker.recovery.core.RepairPlan;
 import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
@@ -121,7 +122,7 @@ public final class ReplicaRecovery {
         if (!marks.isIntact() && !files.isUnused()) {
             requireAll("its commit marks are damaged");
         }
-        if (JournalFile.isLost(files.root())) {
+        if (own.hasLostJournal()) {
             requireOthersForJournal();
         }
         boolean mayVoteTwice = isRolledBack || hasLostVote(own, controllers);
@@ -156,7 +157,7 @@ public final class ReplicaRecovery {
     private void requireOthersForJournal() throws IncompleteException {
         String loss = "its journal is damaged";
         requireAll(loss);
-        if (peers.isEmpty()) {
+        if (peers.stream().map(Peer::summary).allMatch(Summary::hasLostJournal)) {
             throw new IncompleteException(
                     loss + ", so its latest records may be lost",
                     IncompleteException.Kind.RECORDS_LOST);
@@ -227,14 +228,72 @@ public final class ReplicaRecovery {
             PartitionRegistration state = requireNonNull(partitions.get(scan.partition()));
             List<Source> sources = tails.get(i);
             RepairPlan plan = plan(scan, sources);
-            if (scan.hasLostRecords() || plan.start() > wantedStart(scan, sources)) {
+            if (scan.hasLostRecords()
+                    || plan.start() > wantedStart(scan, sources)
+                    || !gaps(scan.copy()).isEmpty()) {
                 sources = describe(List.of(new Suffix(scan.partition(), 0))).getFirst();
             }
             repair(
-                    scan,
+                    restoreGaps(scan, sources),
                     sources,
                     id -> Replicas.contains(state.isr, id) || Replicas.contains(state.elr, id));
         }
+    }
+
+    /**
+     * A compacted log that has lost a segment with its indexes only looks more compacted. It takes
+     * the copy of a peer that has records in its gaps, unless the reverse is true too.
+     */
+    private PartitionScan restoreGaps(PartitionScan scan, List<Source> sources) throws IOException {
+        LogPartition partition = scan.partition();
+        PartitionCopy own = scan.copy();
+        if (scan.hasLostRecords() || gaps(own).isEmpty()) {
+            return scan;
+        }
+        long compactedEnd = scan.segments().getLast().base();
+        for (Source peer : sources) {
+            RepairPlan plan = RepairPlan.of(List.of(own, peer.copy()), own.start(), false);
+            if (plan.start() == own.start()
+                    && plan.between(own.start(), compactedEnd).stream()
+                            .noneMatch(piece -> piece.source() == RepairPlan.OWN)
+                    && hasRecords(peer.files(), partition, peer.copy(), gaps(own))
+                    && !hasRecords(files, partition, own, gaps(peer.copy()))) {
+                // Which peer may extend the log is decided afterwards.
+                var sameEnd =
+                        new RepairPlan(
+                                own.start(),
+                                own.end(),
+                                plan.between(own.start(), own.end()),
+                                false);
+                new PartitionRepair(scan, sameEnd, List.of(files, peer.files())).run();
+                return files.scanner().open(partition).readFrom(0);
+            }
+        }
+        return scan;
+    }
+
+    private static List<Run> gaps(PartitionCopy copy) {
+        return copy.runs().stream().filter(run -> run.epoch() == Run.UNKNOWN_EPOCH).toList();
+    }
+
+    private static boolean hasRecords(
+            ReplicaSource source, LogPartition partition, PartitionCopy copy, List<Run> ranges)
+            throws IOException {
+        for (Run range : ranges) {
+            for (Run run : copy.runs()) {
+                Run both =
+                        new Run(
+                                Math.max(range.first(), run.first()),
+                                Math.min(range.end(), run.end()),
+                                run.epoch());
+                if (run.epoch() != Run.UNKNOWN_EPOCH
+                        && both.first() < both.end()
+                        && source.read(partition, both).bytes().length > 0) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Kafka also loads the partitions that it is about to discard, and fails on their damage. */
@@ -357,10 +416,22 @@ public final class ReplicaRecovery {
     private static RepairPlan plan(PartitionScan scan, List<Source> sources) {
         // Parts of copies that were compacted at different times could bring back a deleted key.
         boolean prefersOwn = !scan.partition().compacted() || !scan.hasLostRecords();
-        return RepairPlan.of(
-                Stream.concat(Stream.of(scan.copy()), sources.stream().map(Source::copy)).toList(),
-                wantedStart(scan, sources),
-                prefersOwn);
+        long start = wantedStart(scan, sources);
+        RepairPlan plan =
+                RepairPlan.of(
+                        Stream.concat(Stream.of(scan.copy()), sources.stream().map(Source::copy))
+                                .toList(),
+                        start,
+                        prefersOwn);
+        if (plan.start() <= start
+                || scan.segments().isEmpty()
+                || !TopicDefinition.isUnsynced(scan.partition().topic())) {
+            return plan;
+        }
+        // A power cut can leave the same hole in every unsynced tail.
+        PartitionCopy prefix = scan.copy().before(scan.segments().getLast().intactEnd());
+        RepairPlan shorter = RepairPlan.of(List.of(prefix), start, true);
+        return shorter.start() <= start && !shorter.hasLostTail() ? shorter : plan;
     }
 
     /** The lower median: followers copy a leader's start, so one wrong value must not raise it. */

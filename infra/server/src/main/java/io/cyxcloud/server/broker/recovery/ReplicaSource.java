@@ -19,8 +19,15 @@ public interface ReplicaSource {
      * @param epoch the highest election epoch that the replica has seen
      * @param leaderId that epoch's leader, or {@link #UNKNOWN}
      * @param log its copy of the controller's log
+     * @param hasLostJournal whether any of its other logs may have lost its latest records
      */
-    record Summary(String clusterId, int id, int epoch, int leaderId, PartitionCopy log) {}
+    record Summary(
+            String clusterId,
+            int id,
+            int epoch,
+            int leaderId,
+            PartitionCopy log,
+            boolean hasLostJournal) {}
 
     /** Selects a partition's segments from the one that holds an offset. */
     record Suffix(LogPartition partition, long offset) {}

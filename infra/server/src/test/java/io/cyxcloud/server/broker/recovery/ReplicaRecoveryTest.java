@@ -175,8 +175,11 @@ class ReplicaRecoveryTest {
         recoverAll();
         assertThat(needed).doesNotExist();
 
+        for (TestReplica replica : replicas) {
+            Files.createFile(replica.root().resolve("journal-needed"));
+        }
+        assertRefused(own, replicas, IncompleteException.Kind.RECORDS_LOST);
         replicas.retainAll(List.of(own));
-        Files.createFile(needed);
         assertRefused(own, replicas, IncompleteException.Kind.RECORDS_LOST);
     }
 
@@ -278,6 +281,34 @@ class ReplicaRecoveryTest {
                                 .position(position(HEARTBEATS, 6))
                                 .slice()));
         recoverAll();
+    }
+
+    @Test
+    void aHoleInUnsyncedHeartbeatsNeedsNoOtherCopyAndKeepsTheEarlierOnes() throws IOException {
+        create(false);
+        int torn = batches(HEARTBEATS).size() - 2;
+        List<TestReplica> survivors = replicas.subList(0, 2);
+        for (TestReplica replica : survivors) {
+            corrupt(replica, HEARTBEATS, torn);
+        }
+        recover(survivors.getFirst(), survivors);
+        assertThat(survivors.getFirst().records(HEARTBEATS).buffer())
+                .isEqualTo(original.get(HEARTBEATS).buffer().limit(position(HEARTBEATS, torn)));
+    }
+
+    @Test
+    void aLostSegmentIsNotMistakenForCompaction() throws IOException {
+        for (int round = 0; round < ROUNDS; round++) {
+            create(false);
+            TestReplica own = replicas.getFirst();
+            rewrite(own, COMPACTED, List.of());
+            own.write(COMPACTED, batches(COMPACTED), 6);
+            long lost = batches(COMPACTED).get(6).firstBatch().baseOffset();
+            for (String suffix : List.of(".log", ".index", ".timeindex")) {
+                Files.delete(PartitionScan.file(own.files().directory(COMPACTED), lost, suffix));
+            }
+            recoverAll();
+        }
     }
 
     @Test

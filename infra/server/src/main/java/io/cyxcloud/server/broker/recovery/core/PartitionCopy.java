@@ -57,7 +57,7 @@ public record PartitionCopy(long start, long end, long durableEnd, List<Run> run
     }
 
     /** Returns the copy without the records from an offset on. */
-    PartitionCopy before(long offset) {
+    public PartitionCopy before(long offset) {
         List<Run> kept =
                 runs.stream()
                         .filter(run -> run.first() < offset)
