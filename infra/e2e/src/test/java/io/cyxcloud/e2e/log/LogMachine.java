@@ -53,7 +53,7 @@ record LogMachine(DiskSet disks, RosterStore roster, LogReplicas log) implements
         RosterStore roster = RosterStore.open(disks, run, identity, known);
         roster.listen(changed -> shared.accumulateAndGet(changed, Roster::merge));
         disks.activate(roster, _ -> {});
-        disks.watch(() -> {});
+        disks.watch(() -> {}, System::nanoTime);
         return new LogMachine(
                 disks,
                 roster,

@@ -20,11 +20,11 @@ import org.slf4j.LoggerFactory;
  */
 final class BrokerReserve implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerReserve.class);
-    private static final Duration POLL = Duration.ofMillis(100);
-    private static final Duration POLL_WITH_AMPLE_SPACE = Duration.ofSeconds(2);
+    private static final long POLL_MS_MIN = 100;
+    private static final long POLL_MS_MAX = 5_000;
 
-    /** More than a disk writes between two such polls. */
-    private static final long AMPLE_BYTES = 8L << 30;
+    /** More than a disk writes. */
+    private static final long WRITE_BYTES_PER_MS = 4L << 20;
 
     private static final Duration START_POLL = Duration.ofSeconds(1);
     private static final int START_POLLS_PER_MESSAGE = 30;
@@ -108,7 +108,10 @@ final class BrokerReserve implements AutoCloseable {
             }
             try {
                 Thread.sleep(
-                        freeBefore > freeBytesMin + AMPLE_BYTES ? POLL_WITH_AMPLE_SPACE : POLL);
+                        Math.clamp(
+                                (freeBefore - freeBytesMin) / WRITE_BYTES_PER_MS,
+                                POLL_MS_MIN,
+                                POLL_MS_MAX));
             } catch (InterruptedException e) {
                 return; // closed
             }

@@ -80,8 +80,12 @@ public final class BrokerServer implements AutoCloseable {
                     Map.entry("offsets.load.buffer.size", "1048576"),
                     Map.entry("transaction.state.log.load.buffer.size", "1048576"),
                     Map.entry("log.retention.check.interval.ms", "5000"),
-                    // each checkpoint syncs a file, and replication restores the value at startup
-                    Map.entry("replica.high.watermark.checkpoint.interval.ms", "60000"),
+                    // each checkpoint takes four flushes, and the commit marks are more recent
+                    Map.entry("replica.high.watermark.checkpoint.interval.ms", "300000"),
+                    Map.entry("log.flush.offset.checkpoint.interval.ms", "300000"),
+                    Map.entry("log.flush.start.offset.checkpoint.interval.ms", "300000"),
+                    Map.entry("offsets.topic.num.partitions", "1"),
+                    Map.entry("transaction.state.log.num.partitions", "1"),
                     // the replicas of one process would overwrite each other's JMX names
                     Map.entry("metric.reporters", ""),
                     Map.entry("metrics.jmx.exclude", ".*"));

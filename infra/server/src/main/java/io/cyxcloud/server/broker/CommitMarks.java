@@ -27,7 +27,7 @@ import java.util.zip.CRC32C;
 public record CommitMarks(Map<String, Long> offsets, boolean isIntact) {
     public static final String FILE_NAME = "commit-marks";
 
-    /** A default cluster has 82 partitions. Any beyond this rely on Kafka's checkpoints. */
+    /** A default cluster has 77 partitions. Any beyond this rely on Kafka's checkpoints. */
     private static final int LINE_COUNT = 2_048;
 
     private static final int LINE_BYTES = 64;

@@ -1,8 +1,10 @@
 package io.cyxcloud.server.broker;
 
 import io.cyxcloud.server.broker.JournalBlock.Extent;
+import io.cyxcloud.server.process.Parallel;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
@@ -11,8 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -52,6 +52,7 @@ final class Journal implements AutoCloseable {
     private final Set<FileRecords> unsynced = new HashSet<>();
     private final Map<Runnable, Long> callbacks = new HashMap<>();
     private long lastNumber;
+    private long syncCount;
     private boolean isWriting;
     private @Nullable Throwable failure;
 
@@ -73,6 +74,11 @@ final class Journal implements AutoCloseable {
                 (earlier, later) -> new Range(earlier.from, later.to));
         unsynced.add(segment);
         return ++lastNumber;
+    }
+
+    /** Returns the number of syncs that have begun. */
+    synchronized long syncCount() {
+        return syncCount;
     }
 
     boolean isDurable(long number) {
@@ -122,6 +128,7 @@ final class Journal implements AutoCloseable {
                 throw new KafkaStorageException("the journal has stopped", failure);
             }
             isWriting = true;
+            syncCount++;
             group = Map.copyOf(pending);
             segments = List.copyOf(unsynced);
             number = lastNumber;
@@ -178,22 +185,15 @@ final class Journal implements AutoCloseable {
 
     /** Concurrent syncs share the file system's commit and the device's flushes. */
     private void checkpoint(List<FileRecords> segments) throws IOException {
-        List<Future<?>> syncs = new ArrayList<>();
-        try (var threads =
-                Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().factory())) {
-            for (FileRecords segment : segments) {
-                syncs.add(
-                        threads.submit(() -> {
-                            segment.flush();
-                            return segment;
-                        }));
-            }
-        }
-        for (Future<?> sync : syncs) {
-            if (sync.state() != Future.State.SUCCESS) {
-                throw new IOException(sync.exceptionNow());
-            }
-        }
+        Parallel.forEach(
+                segments,
+                segment -> {
+                    try {
+                        segment.flush();
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
         file.clear();
         synchronized (this) {
             unsynced.retainAll(pending.keySet());

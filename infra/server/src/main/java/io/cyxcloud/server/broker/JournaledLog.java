@@ -27,6 +27,10 @@ import org.apache.kafka.storage.log.metrics.BrokerTopicStats;
  *   <li>The journal has only appends to the active segment, so a replay is always harmless.
  * </ul>
  *
+ * <p>The first two do not apply to heartbeats, which become durable with the next sync of any log.
+ * A replica thus never keeps a decision or a consumer's offset without the heartbeats that it had
+ * before.
+ *
  * <p>Thread-safe.
  */
 final class JournaledLog extends UnifiedLog {
@@ -35,6 +39,7 @@ final class JournaledLog extends UnifiedLog {
     private final LocalLog files;
     private final Journal journal;
     private final Runnable onDurable;
+    private final boolean isUnsynced = TopicDefinition.isUnsynced(topicPartition().topic());
 
     /** The last append that is known to be durable, and all later ones. It is its own lock. */
     private final List<Append> appends = new ArrayList<>();
@@ -93,8 +98,9 @@ final class JournaledLog extends UnifiedLog {
         }
     }
 
+    /** Returns whether all appends are as durable as their acknowledgement needs. */
     boolean isDurable() {
-        return journal.isDurable(last().number);
+        return isUnsynced || journal.isDurable(last().number);
     }
 
     /** Blocks until all appends are durable. */
@@ -105,6 +111,9 @@ final class JournaledLog extends UnifiedLog {
     @Override
     public Optional<LogOffsetMetadata> maybeIncrementHighWatermark(LogOffsetMetadata replicated)
             throws IOException {
+        if (isUnsynced) {
+            return super.maybeIncrementHighWatermark(replicated);
+        }
         Append durable = lastDurable();
         long lastNumber = last().number;
         if (lastNumber > durable.number) {
@@ -117,7 +126,7 @@ final class JournaledLog extends UnifiedLog {
     /** The leader's high watermark is ahead only while this follower is catching up. */
     @Override
     public Optional<Long> maybeUpdateHighWatermark(long leaderOffset) throws IOException {
-        if (leaderOffset > lastDurable().end.messageOffset) {
+        if (!isUnsynced && leaderOffset > lastDurable().end.messageOffset) {
             sync();
         }
         return super.maybeUpdateHighWatermark(leaderOffset);

@@ -1,8 +1,11 @@
 package io.cyxcloud.server.broker;
 
 import io.cyxcloud.events.log.KafkaFields;
+import io.cyxcloud.server.process.Parallel;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kafka.cluster.Partition;
@@ -15,6 +18,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicsDelta;
 import org.apache.kafka.server.common.RequestLocal;
 import org.apache.kafka.server.common.TransactionVersion;
@@ -25,6 +29,7 @@ import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 import scala.Option;
 import scala.Tuple2;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Gives every partition of a broker a {@link JournaledLog}. Kafka 4.2.2 has no factory for logs, so
@@ -82,6 +87,39 @@ final class JournaledReplicas extends ReplicaManager {
                 }
             }
         }
+    }
+
+    /**
+     * Records the epochs of newly led partitions at the same time. Kafka would sync one file after
+     * another, which adds seconds to every start and failover on hard disks.
+     */
+    @Override
+    public void applyDelta(TopicsDelta delta, MetadataImage image) {
+        Map<TopicPartition, Runnable> writes = new HashMap<>();
+        delta.localChanges(config().nodeId())
+                .electedLeaders()
+                .forEach((name, elected) -> {
+                    Option<Partition> found = onlinePartition(name);
+                    if (found.exists(
+                            one ->
+                                    !one.isLeader()
+                                            && one.log().isDefined()
+                                            && one.topicId().contains(elected.topicId()))) {
+                        UnifiedLog log = found.get().log().get();
+                        int epoch = elected.partition().leaderEpoch;
+                        writes.put(
+                                name, () -> log.assignEpochStartOffset(epoch, log.logEndOffset()));
+                    }
+                });
+        if (!writes.isEmpty()) {
+            // Nothing appends to these logs from here on, so Kafka finds its own entries.
+            var _ =
+                    replicaFetcherManager()
+                            .removeFetcherForPartitions(
+                                    CollectionConverters.asScala(writes.keySet()));
+            Parallel.forEach(List.copyOf(writes.values()), Runnable::run);
+        }
+        super.applyDelta(delta, image);
     }
 
     @Override

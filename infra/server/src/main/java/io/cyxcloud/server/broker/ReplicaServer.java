@@ -83,6 +83,7 @@ public final class ReplicaServer {
     private final ControllerServer controller;
     private final kafka.server.BrokerServer broker;
     private final Sockets sockets = new Sockets();
+    private final DormantThreads dormant = new DormantThreads();
     private final Map<String, Long> failedFetches = new ConcurrentHashMap<>();
     private final CompletableFuture<Boolean> metadataLoaded = new CompletableFuture<>();
     private volatile @Nullable Journal journal;
@@ -152,7 +153,8 @@ public final class ReplicaServer {
     }
 
     /**
-     * Returns once the broker accepts clients, which needs a quorum.
+     * Returns once the broker accepts clients, which needs a quorum. The calling thread needs a
+     * thread group of its own.
      *
      * @throws IOException if the journal cannot be created, or a stray partition cannot be deleted
      * @throws RuntimeException if that fails or is {@linkplain #abortStart aborted}
@@ -171,6 +173,7 @@ public final class ReplicaServer {
         var tracker = new CommitTracker(broker.replicaManager(), marks, owner::failed);
         var _ = shared.loader().installPublishers(List.of(tracker));
         reserve.start();
+        dormant.adopt();
         new BrokerDirectory(directory).deleteStrayPartitions();
     }
 
@@ -189,6 +192,7 @@ public final class ReplicaServer {
     public void stopBroker() {
         ExitContainment.enter(owner::failed);
         reserve.close();
+        dormant.close();
         KafkaRaftClient<?> client = raft;
         // After leaveQuorum, the broker would not learn of a handover, and would serve stale reads.
         boolean hasQuorum =
@@ -228,6 +232,12 @@ public final class ReplicaServer {
     /** Frees the ports for good, even if the shutdown hangs. */
     public void closePorts() {
         sockets.close();
+    }
+
+    /** Returns a number that changes when records are synced; always, without a journal. */
+    public long syncMark() {
+        Journal own = journal;
+        return own == null ? System.nanoTime() : own.syncCount();
     }
 
     public int id() {

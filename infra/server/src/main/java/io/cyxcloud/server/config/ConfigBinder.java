@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConfigBinder {
     private static final int SUGGESTION_EDITS_MAX = 3;
+
+    /** Reflection would parse the annotations again for each of a server's dozens of loads. */
+    private static final Map<Class<?>, RecordComponent[]> COMPONENTS = new ConcurrentHashMap<>();
 
     private final Map<String, String> origins;
     private final String defaultOrigin;
@@ -42,7 +46,7 @@ final class ConfigBinder {
         if (node != null && !node.isNull() && !node.isObject()) {
             throw invalid(prefix.substring(0, prefix.length() - 1), "expected a section of keys");
         }
-        RecordComponent[] components = type.getRecordComponents();
+        RecordComponent[] components = COMPONENTS.computeIfAbsent(type, Class::getRecordComponents);
         List<String> names = Arrays.stream(components).map(RecordComponent::getName).toList();
         if (node != null) {
             node.fieldNames().forEachRemaining(name -> requireKnown(name, names, prefix));

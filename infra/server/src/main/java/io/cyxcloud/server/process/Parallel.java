@@ -2,9 +2,13 @@ package io.cyxcloud.server.process;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Runs a few blocking calls at the same time, each on a virtual thread. Thread-safe. */
+/**
+ * Runs a few blocking calls at the same time, each on a platform thread, so that they may wait for
+ * disks. Thread-safe.
+ */
 public final class Parallel {
     private Parallel() {}
 
@@ -18,8 +22,20 @@ public final class Parallel {
                 inputs.stream()
                         .map(input ->
                                 CompletableFuture.supplyAsync(
-                                        () -> call.apply(input), Thread::startVirtualThread))
+                                        () -> call.apply(input),
+                                        Thread.ofPlatform().daemon()::start))
                         .toList();
         return results.stream().map(CompletableFuture::join).toList();
+    }
+
+    /** Like {@link #map}, for calls without a result. */
+    public static <T> void forEach(List<T> inputs, Consumer<T> call) {
+        var _ =
+                map(
+                        inputs,
+                        input -> {
+                            call.accept(input);
+                            return input;
+                        });
     }
 }

@@ -49,6 +49,9 @@ public final class QuarantineScanner implements AutoCloseable {
     private static final int FETCH_BYTES_MAX = 4 << 20;
     private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(30);
 
+    /** Fewer records, such as the heartbeats of an idle cluster, are not worth a sync. */
+    private static final int COMMIT_RECORDS_MIN = 2_000;
+
     /** A reason may quote the foreign record, which can be large. */
     private static final int REASON_CHARS_MAX = 200;
 
@@ -98,6 +101,7 @@ public final class QuarantineScanner implements AutoCloseable {
 
         private final Consumer<byte[], byte[]> consumer;
         private boolean reassigned;
+        private long uncommittedCount;
         private long committedNs = System.nanoTime();
 
         Scan(Consumer<byte[], byte[]> consumer) {
@@ -128,7 +132,10 @@ public final class QuarantineScanner implements AutoCloseable {
             List<QuarantineEvent> events = new ArrayList<>();
             records.partitions().forEach(p -> scan(p, records.records(p), events));
             report(events);
-            if (System.nanoTime() - committedNs > COMMIT_INTERVAL.toNanos()) {
+            uncommittedCount += records.count();
+            if (uncommittedCount >= COMMIT_RECORDS_MIN
+                    && System.nanoTime() - committedNs > COMMIT_INTERVAL.toNanos()) {
+                uncommittedCount = 0;
                 consumer.commitAsync();
                 committedNs = System.nanoTime();
             }

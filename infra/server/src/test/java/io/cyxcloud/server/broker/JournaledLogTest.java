@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.testkit.FileDamage;
 import io.cyxcloud.testkit.Seeds;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.function.IntUnaryOperator;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.utils.Time;
@@ -72,6 +74,26 @@ class JournaledLogTest {
 
         assertThat(announced.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
         assertThat(raiseHighWatermark()).isEqualTo(2);
+    }
+
+    @Test
+    void heartbeatsAreAcknowledgedAtOnceAndSyncedWithTheNextRecord() throws IOException {
+        JournaledLog heartbeats = open(Topics.HEARTBEATS.name() + "-0");
+        long syncedBytes = heartbeats.size();
+        append(heartbeats, 100);
+        var _ = heartbeats.maybeIncrementHighWatermark(heartbeats.logEndOffsetMetadata());
+        assertThat(heartbeats.highWatermark()).isEqualTo(2);
+        assertThat(heartbeats.recoveryPoint()).isEqualTo(1);
+        assertThat(journal.syncCount()).isZero();
+
+        append(log, 100);
+        log.sync();
+        journal.close();
+        FileRecords segment = heartbeats.activeSegment().log();
+        segment.channel().truncate(syncedBytes);
+        JournalFile.replay(directory);
+        assertThat(segment.file()).hasSize(heartbeats.size());
+        heartbeats.closeHandlers();
     }
 
     @Test

@@ -188,7 +188,7 @@ final class Bay {
         Probe result =
                 advance(
                         () -> held.isInPlace() && DiskLabel.existsIn(path) && reader.isIntact(),
-                        () -> held.write(syncs),
+                        syncs ? held::write : held::checkWritable,
                         syncs,
                         patience);
         if (result != null && result.writeError() != null) {

@@ -7,7 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
@@ -78,13 +80,21 @@ final class DiskLock implements AutoCloseable {
     }
 
     /**
-     * Overwrites a byte of the locked file, which needs neither a new descriptor nor, after the
-     * first time, space.
+     * Overwrites and syncs a byte of the locked file, which needs neither a new descriptor nor,
+     * after the first time, space.
      */
-    void write(boolean syncs) throws IOException {
+    void write() throws IOException {
         var _ = channel.write(ByteBuffer.allocate(1), 0);
-        if (syncs) {
-            channel.force(false);
+        channel.force(false);
+    }
+
+    /** Blocks on a frozen file system and fails on a read-only one, but causes no I/O. */
+    void checkWritable() throws IOException {
+        Path absent = file.resolveSibling(FILE_NAME + ".absent");
+        try {
+            Files.move(absent, absent, StandardCopyOption.ATOMIC_MOVE);
+        } catch (NoSuchFileException _) {
+            // Linux takes write access to the file system before it looks for the file.
         }
     }
 

@@ -33,8 +33,10 @@ import org.slf4j.LoggerFactory;
 final class DiskMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
 
-    /** A write without a sync already reveals a frozen or read-only file system. */
+    /** The other rounds reveal only an unreadable, frozen or read-only disk. */
     private static final int ROUNDS_PER_SYNC = 3;
+
+    private static final int IDLE_ROUNDS_PER_SYNC = 60;
 
     /** The patience when no other disk is quick, so that the whole host may be stalling. */
     private static final int HOST_STALL_ROUNDS = 30;
@@ -55,6 +57,7 @@ final class DiskMonitor {
     private final Map<Disk, Mount> mounts = new HashMap<>();
     private volatile List<Disk> healthy = List.of();
     private long round;
+    private long syncedMark;
 
     /** The disks in the roster at startup, because their paths change as they are found. */
     private List<DiskEntry> atStart = List.of();
@@ -125,13 +128,19 @@ final class DiskMonitor {
      * Probes the working disks and inspects the other directories.
      *
      * @param patience how long to wait for each, before its result is left to the next round
+     * @param writeMark changes when the cluster is written to
      */
-    void runRound(Duration patience) throws IOException, InterruptedException {
+    void runRound(Duration patience, long writeMark) throws IOException, InterruptedException {
         boolean syncs =
                 round < WritePace.QUICK_SYNCS
-                        || round % ROUNDS_PER_SYNC == 0
+                        || round
+                                        % (writeMark == syncedMark
+                                                ? IDLE_ROUNDS_PER_SYNC
+                                                : ROUNDS_PER_SYNC)
+                                == 0
                         || anyPace(WritePace::isInDoubt);
         round++;
+        syncedMark = syncs ? writeMark : syncedMark;
         for (Bay bay : filled()) {
             boolean wasProbing = bay.isProbing();
             Optional<String> failure = bay.probe(patience, syncs);

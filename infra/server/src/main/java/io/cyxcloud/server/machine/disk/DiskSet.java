@@ -26,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -310,14 +311,16 @@ public final class DiskSet implements AutoCloseable {
      * Starts to detect failed, returning and replaced disks.
      *
      * @param eachRound runs about once a second, on the thread that calls the listeners
+     * @param writeMark changes when the cluster is written to; an idle one's disks are rarely
+     *     synced
      */
-    public void watch(Runnable eachRound) {
+    public void watch(Runnable eachRound, LongSupplier writeMark) {
         isWatching = true;
         thread =
                 Thread.ofPlatform()
                         .daemon()
                         .name("disk-monitor")
-                        .start(() -> monitorUntilClosed(eachRound));
+                        .start(() -> monitorUntilClosed(eachRound, writeMark));
     }
 
     /** Returns the working disks by number; before activation, all that are not retired. */
@@ -368,7 +371,7 @@ public final class DiskSet implements AutoCloseable {
         return requireNonNull(monitor, "the disks are not activated");
     }
 
-    private void monitorUntilClosed(Runnable eachRound) {
+    private void monitorUntilClosed(Runnable eachRound, LongSupplier writeMark) {
         long nextRoundNs = System.nanoTime() + ROUND.toNanos();
         while (!closed) {
             try {
@@ -380,7 +383,7 @@ public final class DiskSet implements AutoCloseable {
                 if (System.nanoTime() - nextRoundNs >= 0) {
                     nextRoundNs = System.nanoTime() + ROUND.toNanos();
                     eachRound.run();
-                    monitor().runRound(PROBE_PATIENCE);
+                    monitor().runRound(PROBE_PATIENCE, writeMark.getAsLong());
                 } else {
                     monitor().applyReports();
                 }

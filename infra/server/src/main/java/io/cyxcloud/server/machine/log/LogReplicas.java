@@ -197,6 +197,16 @@ public final class LogReplicas implements AutoCloseable {
                         .allMatch(log -> servers().allMatch(server -> log.isCaughtUp(server.id())));
     }
 
+    /**
+     * Returns a number that stays the same only while the log is known to be idle. Does not block.
+     */
+    public long syncMark() {
+        return servers()
+                .mapToLong(ReplicaServer::syncMark)
+                .reduce(Long::sum)
+                .orElseGet(System::nanoTime);
+    }
+
     /** Returns the disks whose replica is serving. Does not block. */
     public Set<Disk> servingDisks() {
         return serving().keySet();

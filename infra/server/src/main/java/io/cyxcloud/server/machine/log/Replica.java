@@ -71,7 +71,8 @@ final class Replica implements ReplicaServer.Owner {
         this.roster = roster;
         this.onChange = onChange;
         this.check = new ReplicaCheck(disk, roster, sources, stopRequested);
-        this.starter = thread("start").unstarted(this::run);
+        this.starter =
+                thread("start").group(new ThreadGroup("log-" + disk.name())).unstarted(this::run);
     }
 
     void start() {
@@ -299,7 +300,7 @@ final class Replica implements ReplicaServer.Owner {
         onChange.run();
     }
 
-    private Thread.Builder thread(String task) {
+    private Thread.Builder.OfPlatform thread(String task) {
         return Thread.ofPlatform().daemon().name("log-" + disk.name() + "-" + task);
     }
 }

@@ -49,7 +49,7 @@ class DiskSetTest {
 
         void rounds(int count) throws Exception {
             for (int i = 0; i < count; i++) {
-                disks.monitor().runRound(PATIENCE);
+                disks.monitor().runRound(PATIENCE, System.nanoTime());
             }
         }
     }
