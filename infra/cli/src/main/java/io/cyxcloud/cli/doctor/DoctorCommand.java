@@ -4,7 +4,6 @@ import io.cyxcloud.cli.doctor.Diagnosis.Grade;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.json.EventJson;
-import io.cyxcloud.server.machine.run.LocalServer;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -23,7 +22,7 @@ import picocli.CommandLine.Spec;
         name = "doctor",
         description = "Diagnose problems with this installation and suggest fixes.",
         footer = {
-            "Checks the configuration, certificates, disks, limits, brokers, topics,"
+            "Checks the configuration, certificates, disks, flush times, limits, brokers, topics,"
                     + " durability and clocks. To check the health of stored data, use 'cyxcloud"
                     + " status' and 'cyxcloud verify'.",
             "Exit code: 0 if all checks pass, 1 otherwise."
@@ -39,13 +38,13 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (broker.hasDisks() && LocalServer.ofDisk(System.getenv(), broker.data()).isEmpty()) {
+        if (!broker.hasCluster()) {
             List<Diagnosis> stopped = new ArrayList<>(MachineChecks.run(List.of(broker.data())));
             stopped.add(
                     Diagnosis.problem(
                             "server",
-                            "no server of this user runs on " + broker.data(),
-                            "start 'cyxcloud server', or run this command as the server's user"));
+                            "no server of this user runs" + (broker.isGiven() ? " on " + broker.data() : ""),
+                            "start 'cyxcloud server', run this command as the server's user, or select a cluster with --config"));
             return print(stopped);
         }
         // An invalid configuration fails here, with its location in the message.

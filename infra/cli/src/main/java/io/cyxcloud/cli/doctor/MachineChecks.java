@@ -38,6 +38,7 @@ public final class MachineChecks {
             found.add(openFiles(system.getMaxFileDescriptorCount()));
         }
         found.addAll(disks(directories));
+        directories.forEach(directory -> FlushCheck.run(directory).ifPresent(found::add));
         return found;
     }
 

@@ -100,7 +100,7 @@ public final class DisasterDrill {
         // Its own run directory hides the drill from commands that look for this machine's server.
         Map<String, String> environment =
                 Map.of("RUNTIME_DIRECTORY", scratch.resolve("run").toString());
-        this.options = new MachineOptions(own, disks, "", "", false, environment);
+        this.options = new MachineOptions(own, disks, List.of(), "", "", false, environment);
         this.scratch = scratch;
         this.export = export;
         this.fromExport = fromExport;

@@ -6,9 +6,11 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.DiskEntry;
 import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.disk.DiskLabel;
+import io.cyxcloud.server.machine.disk.DiskSet;
 import io.cyxcloud.server.machine.disk.RosterFile;
 import io.cyxcloud.server.machine.log.ForeignReplicas;
 import io.cyxcloud.server.machine.peer.OwnAddress;
@@ -125,12 +127,6 @@ public final class RecoverCommand implements Callable<Integer> {
         if (disks.size() < directories.size()) {
             throw new OperatorException("list only disks of servers that have an intact disk.json");
         }
-        List<Path> own =
-                disks.stream()
-                        .filter(disk ->
-                                disk.label().machine().equals(disks.getFirst().label().machine()))
-                        .map(Disk::root)
-                        .toList();
         MachineEntry self =
                 RosterFile.read(disks.getFirst().rosterFile())
                         .machine(disks.getFirst().name().machine())
@@ -141,7 +137,23 @@ public final class RecoverCommand implements Callable<Integer> {
         if (OwnAddress.isOwn(self.address())) { // the server may have been restricted to it
             settings = settings.setIfAbsent("server.address", self.address());
         }
-        MachineOptions options = MachineOptions.of(settings, own);
+        List<Path> forShards = new ArrayList<>();
+        List<Path> forMetadata = new ArrayList<>();
+        for (Disk disk : disks) {
+            if (disk.label().machine().equals(disks.getFirst().label().machine())) {
+                // The first disk's roster may be older than this disk.
+                boolean metadataOnly =
+                        DiskSet.readRoster(disk)
+                                .flatMap(roster -> roster.machine(self.number()))
+                                .orElse(self)
+                                .disk(disk.number())
+                                .filter(DiskEntry::metadataOnly)
+                                .isPresent();
+                (metadataOnly ? forMetadata : forShards).add(disk.root());
+            }
+        }
+        MachineOptions options =
+                new MachineOptions(settings, forShards, forMetadata, "", "", false, System.getenv());
         try (Machine machine = Machine.open(options, this::progress, this::progress)) {
             Recovery recovery = new Recovery(disks, lost, isDamaged);
             machine.checkRecovery(recovery);

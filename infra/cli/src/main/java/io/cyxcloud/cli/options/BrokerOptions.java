@@ -78,12 +78,20 @@ public final class BrokerOptions {
         return loaded;
     }
 
-    /** Throws {@link OperatorException} if no server runs and no setting names a cluster. */
-    public void requireCluster() {
+    /** Returns whether a server runs, or a setting names a cluster. */
+    public boolean hasCluster() {
+        if (hasDisks()) {
+            return LocalServer.ofDisk(System.getenv(), data()).isPresent();
+        }
         ConfigLoader settings = loader(PeerRole.OPERATOR);
-        if (Stream.of("kafka.bootstrapServers", "kafka.properties", "tls.certificate")
-                        .noneMatch(settings::isSet)
-                && !Files.exists(settings.load().tls().certificate())) {
+        return Stream.of("kafka.bootstrapServers", "kafka.properties", "tls.certificate")
+                        .anyMatch(settings::isSet)
+                || Files.exists(settings.load().tls().certificate());
+    }
+
+    /** Throws {@link OperatorException} unless {@link #hasCluster}. */
+    public void requireCluster() {
+        if (server().isEmpty() && !hasCluster()) {
             throw new OperatorException(
                     "no server of this user is running%s. Start 'cyxcloud server', or select a cluster with --endpoint or --config"
                             .formatted(isGiven() ? " on " + data() : ""));
@@ -134,7 +142,7 @@ public final class BrokerOptions {
     }
 
     /** Returns whether {@code --data} is a disk, or the directory of {@code cyxcloud dev}. */
-    public boolean hasDisks() {
+    private boolean hasDisks() {
         return data != null
                 && (DiskLabel.existsIn(data)
                         || DiskLabel.existsIn(MachineOptions.disksIn(data, 1).getFirst()));

@@ -50,6 +50,14 @@ public final class ServerCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIR", arity = "1..*", description = "One directory on each disk.")
     private List<Path> directories = new ArrayList<>();
 
+    @Option(
+            names = "--metadata-dir",
+            paramLabel = "DIR",
+            description =
+                    "A directory on an SSD, for a log replica and the state stores, but no shards."
+                            + " Repeat it for each SSD; the cluster's log has three replicas.")
+    private List<Path> metadataDirectories = new ArrayList<>();
+
     @Option(names = "--port", paramLabel = "PORT", description = "S3 port. Default: 9000.")
     private @Nullable String port;
 
@@ -108,6 +116,7 @@ public final class ServerCommand implements Callable<Integer> {
                 new MachineOptions(
                         settings(),
                         directories,
+                        metadataDirectories,
                         join == null ? ServerEnvironment.joinToken(System.getenv()) : join,
                         resume,
                         acceptsLoss,

@@ -34,6 +34,13 @@ class ChecksTest {
     }
 
     @Test
+    void slowFlushesMatterOnlyUnderALogReplica() {
+        assertThat(FlushCheck.judge(PATH, 4, true).advice()).contains("--metadata-dir");
+        assertThat(FlushCheck.judge(PATH, 3.9, true).grade()).isEqualTo(Grade.OK);
+        assertThat(FlushCheck.judge(PATH, 8, false).grade()).isEqualTo(Grade.OK);
+    }
+
+    @Test
     void warnsBeforeCertificateExpires() {
         Instant now = Instant.parse("2026-12-01T00:00:00Z");
         assertThat(CertificateChecks.expiring(PATH, now.plusSeconds(1), now).grade())

@@ -40,7 +40,7 @@ record LogMachine(DiskSet disks, RosterStore roster, LogReplicas log) implements
         var identity =
                 new MachineIdentity(
                         known.cluster(), number, known.machine(number).orElseThrow().id());
-        DiskSet disks = DiskSet.open(directories);
+        DiskSet disks = DiskSet.open(directories, List.of());
         if (disks.identity().isEmpty()) {
             var _ = disks.reserveMachineId(List.of());
         }

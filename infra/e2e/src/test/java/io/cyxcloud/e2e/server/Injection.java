@@ -30,7 +30,7 @@ record Injection(
     }
 
     /** The default internal ports. Replies to a machine's own connections arrive at others. */
-    private static final String INTERNAL_PORTS = "17000:17059";
+    private static final String INTERNAL_PORTS = "17000:17062";
 
     List<DiskImage> allDisks() {
         return cluster.machines().stream().flatMap(one -> one.images().stream()).toList();
@@ -189,7 +189,7 @@ record Injection(
 
     /** Blocks the port of the metadata, the broker, the controller or the first disk. */
     void blockPort(String action) throws Exception {
-        block(List.of("17001", "17002", "17003", "17011").get(random.nextInt(4)) + " -j " + action);
+        block(List.of("17001", "17002", "17003", "17014").get(random.nextInt(4)) + " -j " + action);
     }
 
     private void block(String portsAndTarget) throws Exception {

@@ -10,7 +10,7 @@ public record ServerConfig(
                 @Default("")
                 String address,
         @Doc(
-                        "first of the machine's 60 internal ports; 0: choose a free block from 17000"
+                        "first of the machine's 63 internal ports; 0: choose a free block from 17000"
                                 + " on the first start, and keep it")
                 @Default("0")
                 @Range(min = 0, max = 65_400)

@@ -20,7 +20,7 @@ public record MachineReport(
         int peerPort,
         List<DiskRow> disks) {
     /** A disk, as its machine last reported it. */
-    public record DiskRow(String name, String state, boolean logReplica, String path) {}
+    public record DiskRow(String name, String state, boolean logReplica, boolean metadataOnly, String path) {}
 
     static MachineReport of(MachineEntry machine, boolean responding) {
         return new MachineReport(
@@ -36,6 +36,7 @@ public record MachineReport(
                                         machine.nameOf(disk).toString(),
                                         text(disk.state()),
                                         disk.logSlot() != DiskEntry.NO_LOG_SLOT,
+                                        disk.metadataOnly(),
                                         disk.path()))
                         .toList());
     }
@@ -54,7 +55,7 @@ public record MachineReport(
                                     disk.name(),
                                     disk.state(),
                                     disk.logReplica() ? "log" : "",
-                                    disk.path()));
+                                    disk.path() + (disk.metadataOnly() ? " (metadata)" : "")));
         }
         return out.toString();
     }

@@ -14,6 +14,7 @@ import java.util.UUID;
  * @param mountPoint where its file system was mounted at that time
  * @param logSlot the {@link PortBlock} slot of its log replica, or {@link #NO_LOG_SLOT}
  * @param logStamp a counter that its log replica has stored; a lower one there reveals a rollback
+ * @param metadataOnly whether it was formatted as a metadata directory, which has no storage node
  */
 public record DiskEntry(
         int number,
@@ -23,7 +24,8 @@ public record DiskEntry(
         String path,
         String mountPoint,
         int logSlot,
-        long logStamp) {
+        long logStamp,
+        boolean metadataOnly) {
     public static final int NO_LOG_SLOT = -1;
 
     public DiskEntry {
@@ -42,11 +44,11 @@ public record DiskEntry(
     public DiskEntry withState(DiskState next) {
         return state == DiskState.RETIRED
                 ? this
-                : new DiskEntry(number, id, next, fileSystem, path, mountPoint, logSlot, logStamp);
+                : new DiskEntry(number, id, next, fileSystem, path, mountPoint, logSlot, logStamp, metadataOnly);
     }
 
     public DiskEntry withLogSlot(int slot) {
-        return new DiskEntry(number, id, state, fileSystem, path, mountPoint, slot, logStamp);
+        return new DiskEntry(number, id, state, fileSystem, path, mountPoint, slot, logStamp, metadataOnly);
     }
 
     /** Returns the entry with a higher stamp. A lower one has no effect. */
@@ -59,11 +61,12 @@ public record DiskEntry(
                 path,
                 mountPoint,
                 logSlot,
-                Math.max(logStamp, stamp));
+                Math.max(logStamp, stamp),
+                metadataOnly);
     }
 
     public DiskEntry withLocation(String newFileSystem, String newPath, String newMountPoint) {
         return new DiskEntry(
-                number, id, state, newFileSystem, newPath, newMountPoint, logSlot, logStamp);
+                number, id, state, newFileSystem, newPath, newMountPoint, logSlot, logStamp, metadataOnly);
     }
 }

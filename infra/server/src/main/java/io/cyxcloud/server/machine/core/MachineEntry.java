@@ -81,6 +81,19 @@ public record MachineEntry(
         return disks.stream().filter(disk -> disk.state().isMember()).toList();
     }
 
+    /** Returns the member disks that have a storage node. */
+    public List<DiskEntry> shardDisks() {
+        return memberDisks().stream().filter(disk -> !disk.metadataOnly()).toList();
+    }
+
+    /**
+     * Returns how many log slots the machine may use. The last one lets a replica on a metadata
+     * disk catch up while three others still run.
+     */
+    public int logSlotCount() {
+        return PortBlock.LOG_SLOTS - (disks.stream().anyMatch(DiskEntry::metadataOnly) ? 0 : 1);
+    }
+
     /** Returns the disks that may still have data: the members, and those that were replaced. */
     public List<DiskEntry> knownDisks() {
         return disks.stream().filter(disk -> disk.state() != DiskState.RETIRED).toList();

@@ -8,13 +8,13 @@ import java.util.Objects;
  * <pre>
  * +0        peer API
  * +1        metadata queries
- * +2..+10   three log slots: internal, controller and external listener
- * +11..+58  storage nodes, one per disk (TCP and UDP)
- * +59       console, unless it has its own port
+ * +2..+13   four log slots: internal, controller and external listener
+ * +14..+61  storage nodes, one per disk (TCP and UDP)
+ * +62       console, unless it has its own port
  * </pre>
  */
 public record PortBlock(int first) {
-    public static final int LOG_SLOTS = 3;
+    public static final int LOG_SLOTS = 4;
 
     /** The most disks that a machine can have at one time. */
     public static final int DISKS_MAX = 48;
@@ -41,7 +41,7 @@ public record PortBlock(int first) {
         return first + 1;
     }
 
-    /** Returns the port for the cluster's own Kafka clients, for a slot from 0 to 2. */
+    /** Returns the port for the cluster's own Kafka clients, for a slot from 0 to 3. */
     public int logInternal(int slot) {
         return first + LOG_OFFSET + Objects.checkIndex(slot, LOG_SLOTS) * PORTS_PER_LOG_SLOT;
     }

@@ -38,7 +38,7 @@ public record Retirement(NodeId node, @Nullable NodeId successor) {
     }
 
     private static @Nullable NodeId successor(MachineEntry machine, DiskEntry old, ClusterMap map) {
-        return machine.memberDisks().stream()
+        return machine.shardDisks().stream()
                 .filter(_ -> machine.state() != MachineState.REMOVED)
                 .filter(disk -> disk.number() > old.number() && disk.path().equals(old.path()))
                 .map(disk -> machine.nameOf(disk).node())

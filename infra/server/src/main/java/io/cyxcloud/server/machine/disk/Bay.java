@@ -37,6 +37,7 @@ final class Bay {
     private static final int RETRY_ROUNDS_MAX = 900;
 
     private final Path path;
+    private final boolean metadataOnly;
     private final DiskCalls calls;
     private @Nullable DiskLock lock;
     private @Nullable DeviceProbe device;
@@ -51,14 +52,20 @@ final class Bay {
     private int roundsUntilRetry;
     private int workingRounds;
 
-    Bay(Path path, DiskCalls calls) {
+    Bay(Path path, boolean metadataOnly, DiskCalls calls) {
         this.path = path;
+        this.metadataOnly = metadataOnly;
         this.calls = calls;
         this.released = CompletableFuture.completedFuture(path);
     }
 
     Path path() {
         return path;
+    }
+
+    /** Returns whether it was listed as a metadata directory. Thread-safe. */
+    boolean metadataOnly() {
+        return metadataOnly;
     }
 
     Optional<Disk> disk() {

@@ -20,6 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -102,6 +103,12 @@ final class DiskMonitor {
                         "%s is labelled %s, but the cluster has no such disk. Do not list it"
                                 .formatted(bay.path(), formatted.label().name()));
             }
+            if (inspection instanceof Inspection.Formatted formatted) {
+                Optional<String> problem = wrongRole(bay, formatted.label());
+                if (problem.isPresent()) {
+                    throw DiskChecks.reject(bay.path() + " " + problem.get());
+                }
+            }
         });
         // Known disks come first: a blank directory replaces only a disk that is not elsewhere.
         for (Map.Entry<Bay, Inspection> entry : found.entrySet()) {
@@ -162,7 +169,7 @@ final class DiskMonitor {
                             ? Optional.empty()
                             : bay.inspect(
                                     patience,
-                                    filled().stream().anyMatch(other -> other.pace().isQuick()));
+                                    comparableTo(bay).anyMatch(other -> other.pace().isQuick()));
             // Without a working disk, a new one would start the machine again with no data.
             if (content.isEmpty()
                     || bay.isBackingOff()
@@ -188,18 +195,25 @@ final class DiskMonitor {
         return bay.disk().map(mounts::get).orElseThrow().fileSystem();
     }
 
+    /** Returns the working disks that set the pace for one. An SSD does not for a hard disk. */
+    private Stream<Bay> comparableTo(Bay bay) {
+        return filled().stream().filter(other -> bay.metadataOnly() || !other.metadataOnly());
+    }
+
     private void judgePace(Bay bay) {
         List<WritePace> others =
-                filled().stream()
+                comparableTo(bay)
                         .filter(other -> !fileSystem(other).equals(fileSystem(bay)))
                         .map(Bay::pace)
                         .toList();
         List<MachineEntry> machines = roster.current().members();
-        boolean isSole = bays.size() == 1 && machines.size() >= REDUNDANT_COUNT;
+        long peerCount =
+                bays.stream().filter(other -> bay.metadataOnly() || !other.metadataOnly()).count();
+        boolean isSole = peerCount == 1 && machines.size() >= REDUNDANT_COUNT;
         // A slow disk is better than none: it leaves only if the cluster has all the others.
         List<DiskEntry> all = machines.stream().flatMap(one -> one.memberDisks().stream()).toList();
         boolean isDispensable =
-                (machines.size() == 1 ? all.size() : machines.size()) >= REDUNDANT_COUNT
+                (machines.size() == 1 ? comparableTo(bay).count() : machines.size()) >= REDUNDANT_COUNT
                         && all.stream().allMatch(disk -> disk.state().isWorking());
         boolean hasLog =
                 bay.disk()
@@ -298,6 +312,10 @@ final class DiskMonitor {
         if (working().stream().anyMatch(disk -> disk.number() == label.number())) {
             return Optional.of("holds a copy of disk %s, and is not used".formatted(label.name()));
         }
+        Optional<String> wrongRole = wrongRole(bay, label);
+        if (wrongRole.isPresent()) {
+            return wrongRole;
+        }
         PortBlock ports = roster.self().ports();
         for (DiskEntry other : roster.self().memberDisks()) {
             if (other.number() != label.number()
@@ -314,7 +332,9 @@ final class DiskMonitor {
             calls.call(() -> {
                 if (!label.isIntactIn(disk.root()) || DiskSet.readRoster(disk).isEmpty()) {
                     LOG.warn("disk {} has damaged files, and is being repaired", disk);
-                    disk.markSuspect();
+                    if (!bay.metadataOnly()) {
+                        disk.markSuspect();
+                    }
                 }
                 return disk;
             });
@@ -327,6 +347,28 @@ final class DiskMonitor {
         }
         fill(bay, label, formatted.mount());
         return Optional.empty();
+    }
+
+    private Optional<String> wrongRole(Bay bay, DiskLabel label) {
+        String advice = bay.metadataOnly() ? "shards. List it without" : "metadata. List it with";
+        return entry(label)
+                .filter(disk -> disk.metadataOnly() != bay.metadataOnly() && !isRetired(label))
+                .map(_ ->
+                        "is %s, a disk for %s --metadata-dir. To change its role, drain, remove and empty it"
+                                .formatted(label.name(), advice));
+    }
+
+    /**
+     * Finds a disk that would fail together with a new one, if either is for metadata. A machine
+     * with a single file system has no tolerance to lose.
+     */
+    private Optional<Bay> sharingWithMetadata(Bay bay, Mount mount) {
+        List<Bay> sharing =
+                filled().stream().filter(one -> fileSystem(one).equals(mount.fileSystem())).toList();
+        return sharing.stream()
+                .filter(_ -> sharing.size() < filled().size())
+                .filter(other -> bay.metadataOnly() || other.metadataOnly())
+                .findFirst();
     }
 
     private Optional<String> format(Bay bay, Inspection.Blank blank) throws IOException {
@@ -347,9 +389,15 @@ final class DiskMonitor {
                                     + " server is ready, and otherwise with the option --resume that it prints")
                             .formatted(absent.stream().map(roster.self()::nameOf).toList()));
         }
+        Optional<Bay> sharing = sharingWithMetadata(bay, blank.mount());
+        if (sharing.isPresent()) {
+            return Optional.of(
+                    "is not used, because it shares a file system with %s. A metadata directory needs its own disk"
+                            .formatted(sharing.get().path()));
+        }
         var _ = bay.prepare(blank);
         UUID id = UUID.randomUUID();
-        roster.updateSelf(self -> withNewDisk(self, id, bay.path(), blank.mount()));
+        roster.updateSelf(self -> withNewDisk(self, id, bay, blank.mount()));
         int number =
                 roster.self().disks().stream()
                         .filter(disk -> disk.id().equals(id))
@@ -365,7 +413,8 @@ final class DiskMonitor {
     }
 
     /** Replaces the absent disks that were last seen at a path with a new one. */
-    private MachineEntry withNewDisk(MachineEntry self, UUID id, Path path, Mount mount) {
+    private MachineEntry withNewDisk(MachineEntry self, UUID id, Bay bay, Mount mount) {
+        Path path = bay.path();
         MachineEntry next = self;
         for (DiskEntry old : self.memberDisks()) {
             if (old.path().equals(path.toString()) && find(old).isEmpty()) {
@@ -381,7 +430,8 @@ final class DiskMonitor {
                         path.toString(),
                         mount.point().toString(),
                         DiskEntry.NO_LOG_SLOT,
-                        0));
+                        0,
+                        bay.metadataOnly()));
     }
 
     private void fill(Bay bay, DiskLabel label, Mount mount) throws IOException {

@@ -28,6 +28,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,13 +81,17 @@ public final class DiskSet implements AutoCloseable {
     /**
      * Validates all directories and locks the formatted ones. Nothing else is written.
      *
+     * @param metadataDirectories further disks, which hold no shards
      * @throws OperatorException if a directory is foreign or in use, or they do not belong together
      */
-    public static DiskSet open(List<Path> directories) throws IOException {
+    public static DiskSet open(List<Path> directories, List<Path> metadataDirectories) throws IOException {
         DiskSet disks = new DiskSet();
         try {
             disks.inspect(
-                    directories.stream().map(path -> path.toAbsolutePath().normalize()).toList());
+                    Stream.concat(directories.stream(), metadataDirectories.stream())
+                            .map(path -> path.toAbsolutePath().normalize())
+                            .toList(),
+                    directories.size());
             return disks;
         } catch (IOException | RuntimeException e) {
             disks.close();
@@ -94,7 +99,7 @@ public final class DiskSet implements AutoCloseable {
         }
     }
 
-    private void inspect(List<Path> paths) throws IOException {
+    private void inspect(List<Path> paths, int shardDiskCount) throws IOException {
         DiskChecks.requireSeparate(paths);
         Map<Path, Future<Inspection>> pending = new LinkedHashMap<>();
         paths.forEach(path -> pending.put(path, calls.submit(() -> Inspection.of(path))));
@@ -117,7 +122,7 @@ public final class DiskSet implements AutoCloseable {
         }
         DiskChecks.requireSeparate(realPaths);
         identity = DiskChecks.requireOneMachine(inspections);
-        inspections.forEach((path, inspection) -> found.put(new Bay(path, calls), inspection));
+        inspections.forEach((path, inspection) -> found.put(new Bay(path, paths.indexOf(path) >= shardDiskCount, calls), inspection));
         for (Map.Entry<Bay, Inspection> entry : found.entrySet()) {
             if (entry.getValue() instanceof Inspection.Formatted) {
                 try {
@@ -297,7 +302,8 @@ public final class DiskSet implements AutoCloseable {
     /**
      * Formats the blank directories, and records the state of every disk in the roster.
      *
-     * @throws OperatorException if a disk is unknown to the roster, or none is usable
+     * @throws OperatorException if a disk is unknown to the roster or listed in the wrong role, or
+     *     none is usable
      */
     public void activate(RosterStore roster, SharedCopier copier) throws IOException {
         DiskMonitor started =
@@ -329,6 +335,23 @@ public final class DiskSet implements AutoCloseable {
         return active == null
                 ? formatted().stream().filter(disk -> !retired.contains(disk.id())).toList()
                 : active.healthy();
+    }
+
+    /** Returns the working disks that hold shards, by number. */
+    public List<Disk> forShards() {
+        return healthy().stream().filter(disk -> !isMetadataOnly(disk)).toList();
+    }
+
+    /** Returns the working metadata disks by number, or all working disks if there is none. */
+    public List<Disk> forMetadata() {
+        List<Disk> preferred = healthy().stream().filter(this::isMetadataOnly).toList();
+        return preferred.isEmpty() ? healthy() : preferred;
+    }
+
+    /** Returns whether a disk is listed as a metadata directory. */
+    public boolean isMetadataOnly(Disk disk) {
+        return found.keySet().stream()
+                .anyMatch(bay -> bay.metadataOnly() && bay.path().equals(disk.root()));
     }
 
     /** Returns a disk if it is working. */

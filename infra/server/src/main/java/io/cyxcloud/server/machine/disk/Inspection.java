@@ -48,7 +48,7 @@ sealed interface Inspection {
                     ? labelled(DiskLabel.read(directory), mount)
                     : unlabelled(directory, entries, mount);
         } catch (NotDirectoryException e) {
-            return new Foreign("is not a directory");
+            return new Unreadable("is not a directory");
         } catch (IOException e) {
             return new Unreadable("cannot be read: " + describe(e));
         } catch (UncheckedIOException e) {

@@ -41,7 +41,7 @@ final class LogAddresses {
     private static List<String> possible(Roster roster, ToIntBiFunction<PortBlock, Integer> port) {
         List<String> addresses = new ArrayList<>();
         for (MachineEntry machine : roster.members()) {
-            int slotCount = Math.clamp(machine.disks().size(), 1, PortBlock.LOG_SLOTS);
+            int slotCount = Math.clamp(machine.disks().size(), 1, machine.logSlotCount());
             for (int slot = 0; slot < slotCount; slot++) {
                 addresses.add(
                         roster.host(machine.number())

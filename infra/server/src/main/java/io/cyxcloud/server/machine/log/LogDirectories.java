@@ -30,7 +30,7 @@ final class LogDirectories {
                         .findFirst();
         Disk disk =
                 chosen.isEmpty()
-                        ? disks.healthy().getFirst()
+                        ? disks.forMetadata().getFirst()
                         : disks.disk(chosen.get().number())
                                 .orElseThrow(() ->
                                         new OperatorException(
@@ -50,7 +50,7 @@ final class LogDirectories {
         for (Disk disk : disks.healthy()) {
             ForeignReplicas.keep(disk);
         }
-        Disk first = disks.healthy().getFirst();
+        Disk first = disks.forMetadata().getFirst();
         roster.updateSelf(self -> {
             MachineEntry next = self;
             for (DiskEntry disk : self.disks()) {

@@ -177,7 +177,7 @@ final class Replica implements ReplicaServer.Owner {
 
     @Override
     public List<Integer> assignment(List<Integer> voters, int partition) {
-        return LogLayout.assignment(voters, partition);
+        return LogLayout.assignment(voters, partition, roster.get());
     }
 
     @Override

@@ -86,8 +86,9 @@ final class PortProbe {
                 ports.add(block.logController(disk.logSlot()));
             }
         }
-        if (!disks.isEmpty()) {
-            ports.add(block.node(disks.get(Math.floorMod(turn, disks.size())).number()));
+        List<DiskEntry> nodes = disks.stream().filter(one -> !one.metadataOnly()).toList();
+        if (!nodes.isEmpty()) {
+            ports.add(block.node(nodes.get(Math.floorMod(turn, nodes.size())).number()));
         }
         for (int port : ports) {
             if (isBlocked(machine, port)) {

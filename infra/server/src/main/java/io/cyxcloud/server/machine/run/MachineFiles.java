@@ -59,7 +59,7 @@ record MachineFiles(
      * @throws OperatorException if a directory, a port or the join token cannot be used
      */
     static MachineFiles open(MachineOptions options, CyxConfig config) throws IOException {
-        DiskSet disks = DiskSet.open(options.directories());
+        DiskSet disks = DiskSet.open(options.directories(), options.metadataDirectories());
         MachineFiles files;
         try {
             Optional<MachineIdentity> identity = disks.identity();

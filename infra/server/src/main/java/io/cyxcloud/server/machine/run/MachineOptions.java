@@ -13,6 +13,8 @@ import java.util.stream.IntStream;
 /**
  * What the operator has given to {@code cyxcloud server}.
  *
+ * @param directories the disks for shards
+ * @param metadataDirectories the disks that are preferred for the log and state, and hold no shards
  * @param joinToken a token, {@code @FILE}, or empty
  * @param resume the machines and disks to declare lost, separated by commas, or empty
  * @param acceptsLoss whether to resume even if they may have acknowledged writes alone
@@ -21,18 +23,20 @@ import java.util.stream.IntStream;
 public record MachineOptions(
         ConfigLoader settings,
         List<Path> directories,
+        List<Path> metadataDirectories,
         String joinToken,
         String resume,
         boolean acceptsLoss,
         Map<String, String> environment) {
     public MachineOptions {
         directories = List.copyOf(directories);
+        metadataDirectories = List.copyOf(metadataDirectories);
         environment = Map.copyOf(environment);
     }
 
     /** Returns the options of a machine that joins no cluster, in this process's environment. */
     public static MachineOptions of(ConfigLoader settings, List<Path> directories) {
-        return new MachineOptions(settings, directories, "", "", false, System.getenv());
+        return new MachineOptions(settings, directories, List.of(), "", "", false, System.getenv());
     }
 
     /**

@@ -113,7 +113,7 @@ final class MachinePlan {
         MachineEntry self = roster.self();
         // The log's first backup files must not be written while only one disk has joined.
         long activeDisks =
-                self.disks().stream().filter(disk -> disk.state() == DiskState.ACTIVE).count();
+                self.shardDisks().stream().filter(disk -> disk.state() == DiskState.ACTIVE).count();
         Path directory = stateDisk.state().resolve("placement");
         return listening("placement", self.name(), self.ports().metadata(), directory)
                 .setIfAbsent("cluster.nodesMin", String.valueOf(Math.clamp(activeDisks, 1, 3)))

@@ -46,8 +46,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the roles that a server's disks and roster call for: a node on each working disk, metadata
- * and repair on one of them, and the roles that need no disk. Thread-safe.
+ * Runs the roles that a server's disks and roster call for: a node on each disk for shards,
+ * metadata and repair on one disk, and the roles that need no disk. Thread-safe.
  *
  * <p>Metadata and the nodes start together. The gateway follows once its writes can use every local
  * disk. The other roles start after {@link #awaitWritable}, because a PUT does not need them. An
@@ -96,7 +96,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
         this.probes = probes;
         this.log = log;
         this.onFailure = onFailure;
-        this.stateDisk = new StateDisk(disks.healthy());
+        this.stateDisk = new StateDisk(disks.healthy(), disks.forMetadata());
         context.expectLocalMetadata(this::staleCopy);
         context.healthChecks().expect(RoleKind.GATEWAY.command());
         var _ = context.healthChecks().register(HealthChecks.NETWORK, probes::ownProblem);
@@ -117,8 +117,8 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
         if (isExcluded) {
             hasRejoined = false;
         }
-        List<Disk> healthy = isExcluded ? List.of() : disks.healthy();
-        Optional<Disk> state = stateDisk.choose(disks.healthy()).filter(_ -> !isExcluded);
+        List<Disk> healthy = isExcluded ? List.of() : disks.forShards();
+        Optional<Disk> state = stateDisk.choose(disks.healthy(), disks.forMetadata()).filter(_ -> !isExcluded);
         int standbys = plan.standbys();
         keeper(RoleKind.PLACEMENT)
                 .want(
@@ -176,7 +176,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
         if (disks.hasStalled()) {
             BoundedRocksDb.replaceBlockedThreads();
         }
-        for (Disk disk : disks.healthy()) {
+        for (Disk disk : disks.forShards()) {
             if (isNodeRunning(disk)) {
                 context.healthChecks()
                         .problemNow(disk.name().toString())
@@ -193,7 +193,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                         .allMatch(kind -> keeper(kind).isRunning())
                 && context.healthChecks().problemNow(RoleKind.PLACEMENT.command()).isEmpty()
                 && log.isCaughtUp()
-                && disks.healthy().stream()
+                && disks.forShards().stream()
                         .allMatch(disk -> isNodeRunning(disk) && !isSilent(disk))) {
             rebuildWait = RebuildWait.start(this::canRebuild, context::chunkCounts);
             hasRejoined = true;
@@ -212,7 +212,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
         ClusterMap map = cluster.map();
         StorageClass standard = cluster.fit(StorageClass.STANDARD);
         long diskCount =
-                disks.healthy().stream()
+                disks.forShards().stream()
                         .flatMap(disk -> map.node(disk.name().node()).stream())
                         .filter(node -> node.adminState() == null && !node.full())
                         .count();
@@ -224,13 +224,13 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private Optional<String> staleCopy() {
         Optional<Disk> state;
         synchronized (this) {
-            state = stateDisk.choose(disks.healthy());
+            state = stateDisk.choose(disks.healthy(), disks.forMetadata());
         }
         ClusterMap map = context.cluster().map();
         // The purge waits for a returned disk's shards only once its node is back in the map.
         List<Disk> working =
                 disks.healthy().stream()
-                        .filter(disk ->
+                        .filter(disk -> disks.isMetadataOnly(disk) ||
                                 map.node(disk.name().node())
                                         .filter(node -> !node.hasAdminState(AdminStateKind.REMOVED))
                                         .isPresent())
@@ -313,7 +313,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
         CyxConfig config = plan.diskless(RoleKind.GATEWAY);
         await(() -> {
             Optional<String> pending =
-                    disks.healthy().stream()
+                    disks.forShards().stream()
                             .filter(disk -> !isNodeRunning(disk) || !isInClusterMap(disk))
                             .findFirst()
                             .map(disk ->

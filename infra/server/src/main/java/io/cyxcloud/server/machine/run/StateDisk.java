@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,23 +22,47 @@ final class StateDisk {
 
     private @Nullable Disk current;
 
-    /** Continues with the disk on which state was last created. */
-    StateDisk(List<Disk> healthy) {
+    /**
+     * Continues with the state that was last created, and moves it to a preferred disk. No store
+     * may be open.
+     */
+    StateDisk(List<Disk> healthy, List<Disk> preferred) {
         current =
                 healthy.stream()
                         .filter(disk -> Files.isDirectory(disk.state()))
                         .max(Comparator.comparingLong(disk -> disk.state().toFile().lastModified()))
                         .orElse(null);
         healthy.forEach(this::discardUnused);
+        if (current != null && !preferred.isEmpty() && !preferred.contains(current)) {
+            move(current, preferred.getLast());
+            healthy.forEach(this::discardUnused);
+        }
+    }
+
+    /** A crash leaves the original, or two equal copies. After an error, the state stays. */
+    private void move(Disk from, Disk to) {
+        LOG.info("moving the state stores from {} to {}", from, to);
+        try (Stream<Path> tree = Files.walk(from.state())) {
+            DurableFiles.createDirectories(to.state().resolveSibling(""));
+            for (Path path : tree.toList()) {
+                Path copy = doomed(to).resolve(from.state().relativize(path));
+                Files.copy(path, copy, StandardCopyOption.COPY_ATTRIBUTES);
+            }
+            DurableFiles.syncTree(doomed(to));
+            DurableFiles.move(doomed(to), to.state());
+            current = to;
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn("failed to move the state stores to {}: {}", to, e.toString());
+        }
     }
 
     /**
-     * Keeps the current disk while it works. Otherwise takes the last one, which is the least
-     * likely to have a log replica.
+     * Keeps the current disk while it works. Otherwise takes the last preferred one, which is the
+     * least likely to have a log replica.
      */
-    Optional<Disk> choose(List<Disk> healthy) {
-        if (!healthy.isEmpty() && (current == null || !healthy.contains(current))) {
-            current = healthy.getLast();
+    Optional<Disk> choose(List<Disk> healthy, List<Disk> preferred) {
+        if (!preferred.isEmpty() && (current == null || !healthy.contains(current))) {
+            current = preferred.getLast();
         }
         return healthy.isEmpty() ? Optional.empty() : Optional.ofNullable(current);
     }

@@ -7,8 +7,10 @@ import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.placement.selection.core.Protection;
 import io.cyxcloud.placement.selection.core.Protection.Domains;
 import io.cyxcloud.placement.selection.core.StandardClass;
+import io.cyxcloud.server.machine.core.DiskName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
@@ -100,12 +102,19 @@ public record Tolerance(List<Domains> domains, String statement) {
             case DISK -> replica.name();
             case HOST -> replica.host();
             case RACK, DATACENTER ->
-                    map.nodes().stream()
-                            .filter(node -> node.id().value().equals(replica.name()))
+                    StandardClass.members(map).stream()
+                            .filter(node -> isOnMachineOf(replica, node))
                             .map(kind::nameOf)
                             .findFirst()
                             .orElse("");
         };
+    }
+
+    /** A metadata disk has no node of its own. */
+    private static boolean isOnMachineOf(LogRedundancy.Replica replica, NodeInfo node) {
+        Optional<Integer> machine = DiskName.parse(replica.name()).map(DiskName::machine);
+        return machine.isPresent()
+                && machine.equals(DiskName.parse(node.id().value()).map(DiskName::machine));
     }
 
     private static String describe(

@@ -38,13 +38,13 @@ function machineCard(machine, nodes) {
       actions(memberControls(machine, !machine.responding))),
     table('Disks of ' + machine.name, [
       {title: 'Disk', cell: disk => disk.name},
-      {title: 'Path', cell: disk => [el('span', {class: 'mono'}, disk.path), disk.logReplica && ' (log replica)']},
-      {title: 'State', cell: disk => stateCell(disk.node, disk.state)},
+      {title: 'Path', cell: disk => [el('span', {class: 'mono'}, disk.path), disk.metadataOnly && ' (metadata)', disk.logReplica && ' (log replica)']},
+      {title: 'State', cell: disk => stateCell(disk.node, disk.metadataOnly && disk.state === 'active' && machine.responding ? 'healthy' : disk.state)},
       {title: 'Used', cell: disk => usedCell(disk.node)},
       {title: 'Actions', unseen: true, cell: disk => disk.state === 'replaced' ? removeControl(disk.name, true) : actions(
         disk.node && maintenanceControl(disk.node),
         control('drainMachine', 'Replace', disk.name, () => explainReplacement(machine, disk)),
-        memberControls(disk, !disk.node || disk.node.health === 'failed'))},
+        memberControls(disk, disk.metadataOnly ? disk.state === 'failed' : !disk.node || disk.node.health === 'failed'))},
     ], rows));
 }
 

@@ -84,6 +84,6 @@ class MemberTest {
 
     private static DiskEntry disk(int number, int logSlot) {
         return new DiskEntry(
-                number, UUID.randomUUID(), DiskState.ACTIVE, "", "/d", "/", logSlot, 0);
+                number, UUID.randomUUID(), DiskState.ACTIVE, "", "/d", "/", logSlot, 0, false);
     }
 }

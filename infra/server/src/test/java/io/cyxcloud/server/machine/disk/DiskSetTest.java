@@ -39,6 +39,7 @@ class DiskSetTest {
 
     private final List<DiskSet> opened = new ArrayList<>();
     private final List<String> events = new ArrayList<>();
+    private final List<Path> metadata = new ArrayList<>();
 
     private record Started(DiskSet disks, RosterStore roster) {
         List<String> states() {
@@ -61,7 +62,7 @@ class DiskSetTest {
     }
 
     private DiskSet open(String... names) throws IOException {
-        DiskSet disks = DiskSet.open(Stream.of(names).map(root::resolve).toList());
+        DiskSet disks = DiskSet.open(Stream.of(names).map(root::resolve).toList(), metadata);
         opened.add(disks);
         return disks;
     }
@@ -166,6 +167,46 @@ class DiskSetTest {
         assertRejected("contains 'cat.jpg'", "new", "photos");
         assertRejected("is not a directory", "photos/cat.jpg");
         assertRejected("has data format 1", "a", "old");
+    }
+
+    @Test
+    void aFileAtThePathOfADiskFailsOnlyThatDisk() throws IOException {
+        start("a", "b");
+        closeAll();
+        DirectoryTree.delete(root.resolve("a"));
+        Files.writeString(root.resolve("a"), "text");
+        assertThat(start("a", "b").states()).containsExactly("d1 FAILED", "d2 ACTIVE");
+        assertThat(root.resolve("a")).hasContent("text");
+    }
+
+    @Test
+    void aDiskKeepsItsRole() throws Exception {
+        metadata.add(root.resolve("ssd"));
+        assertRejected("listed twice", "a", "ssd");
+        Started machine = start("a", "b");
+        DirectoryTree.delete(root.resolve("ssd"));
+        machine.rounds(3);
+        assertThat(machine.disks.forMetadata()).map(Disk::number).containsExactly(4);
+        assertThat(machine.disks.forShards()).map(Disk::number).containsExactly(1, 2);
+
+        metadata.add(root.resolve("b"));
+        assertThatThrownBy(() -> restart("a")).hasMessageContaining("without --metadata-dir");
+        metadata.clear();
+        assertThatThrownBy(() -> restart("a", "ssd")).hasMessageContaining("with --metadata-dir");
+        assertThat(restart("a", "b").states()).endsWith("d3 REPLACED", "d4 FAILED");
+    }
+
+    @Test
+    void aSecondMetadataDirectoryOnAFileSystemIsNotUsed() throws IOException {
+        Path ssd = Files.createTempDirectory(Path.of("/dev/shm"), "ssd");
+        try {
+            metadata.addAll(List.of(ssd.resolve("1"), ssd.resolve("2")));
+            Started machine = start("a");
+            assertThat(machine.states()).containsExactly("d1 ACTIVE", "d2 ACTIVE");
+            assertThat(machine.disks.problems()).singleElement().asString().contains("shares a");
+        } finally {
+            DirectoryTree.delete(ssd);
+        }
     }
 
     @Test

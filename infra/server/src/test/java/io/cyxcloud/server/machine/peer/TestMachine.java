@@ -85,7 +85,7 @@ final class TestMachine implements AutoCloseable, Departures {
     TestMachine restart() throws IOException {
         close();
         DirectoryTree.delete(home.resolve("run"));
-        disks = DiskSet.open(List.of(disk(1), disk(2)));
+        disks = DiskSet.open(List.of(disk(1), disk(2)), List.of());
         UUID id = disks().identity().orElseThrow().id();
         run = RunDirectory.create(Map.of("RUNTIME_DIRECTORY", home.resolve("run").toString()), id);
         files = SharedFiles.open(run(), disks());
@@ -98,7 +98,7 @@ final class TestMachine implements AutoCloseable, Departures {
                 DiskSet.open(
                         List.of(
                                 Files.createDirectories(disk(1)),
-                                Files.createDirectories(disk(2))));
+                                Files.createDirectories(disk(2))), List.of());
         UUID id = disks().reserveMachineId(List.of());
         run = RunDirectory.create(Map.of("RUNTIME_DIRECTORY", home.resolve("run").toString()), id);
         return id;

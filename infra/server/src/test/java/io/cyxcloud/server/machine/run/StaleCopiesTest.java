@@ -53,7 +53,21 @@ class StaleCopiesTest {
     }
 
     private static DiskEntry entry(Disk disk, DiskState state) {
-        return new DiskEntry(disk.number(), disk.id(), state, "", "", "", DiskEntry.NO_LOG_SLOT, 0);
+        return new DiskEntry(disk.number(), disk.id(), state, "", "", "", DiskEntry.NO_LOG_SLOT, 0, false);
+    }
+
+    @Test
+    void stateMovesToAPreferredDiskOnlyIfItCanBeCopied() throws IOException {
+        List<Disk> both = List.of(first, second);
+        List<Disk> preferred = List.of(second);
+        Files.writeString(first.state().resolve("rows"), "rows");
+        Files.createFile(second.root());
+        assertThat(new StateDisk(both, preferred).choose(both, preferred)).contains(first);
+
+        Files.delete(second.root());
+        assertThat(new StateDisk(both, preferred).choose(both, preferred)).contains(second);
+        assertThat(second.state().resolve("rows")).hasContent("rows");
+        assertThat(StateDisk.isDiscarded(first)).isTrue();
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.cyxcloud.server.config.ConfigLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -23,6 +24,7 @@ final class TestFiles {
                 new MachineOptions(
                         settings,
                         Stream.of(disks).map(home::resolve).toList(),
+                        List.of(),
                         "",
                         "",
                         false,

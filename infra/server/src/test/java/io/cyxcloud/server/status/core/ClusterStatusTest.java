@@ -9,6 +9,7 @@ import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.ChunkShape;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
@@ -35,6 +36,7 @@ class ClusterStatusTest {
     private List<String> findings = List.of();
     private String fileSystem = "";
     private int checkingDisk = -1;
+    private boolean hasRacks;
     private Function<Heartbeat, @Nullable Heartbeat> heartbeats = sent -> sent;
 
     @ParameterizedTest
@@ -62,6 +64,21 @@ class ClusterStatusTest {
             String disks, String replicas, int minInSync, int k, int m, int shards, String text) {
         log = LogRedundancyTest.log(replicas, minInSync);
         assertThat(status(disks, k, m, shards).summary().getFirst()).contains(text);
+    }
+
+    @Test
+    void aReplicaOnAMetadataDiskIsInTheRackOfItsMachine() {
+        hasRacks = true;
+        log =
+                new LogRedundancy(
+                        IntStream.range(0, 3)
+                                .mapToObj(id ->
+                                        new LogRedundancy.Replica(
+                                                id, "m" + (id + 1) + "-d9", "h" + id, true, true))
+                                .toList(),
+                        LogRedundancyTest.log("abc", 2).partitions());
+        assertThat(Tolerance.of(status("aabbcc", 3, 3, 6)).domains())
+                .anyMatch(one -> one.kind() == FailureDomain.RACK && one.dataSurvives() == 1);
     }
 
     @Test
@@ -128,7 +145,7 @@ class ClusterStatusTest {
             var info =
                     new NodeInfo(
                             new NodeId(host + "-d" + (i + 1)),
-                            new NodeLocation("dc", "r", host, fileSystem),
+                            new NodeLocation("dc", hasRacks ? host : "r", host, fileSystem),
                             new NodeEndpoint(host, 1),
                             1_000,
                             silent ? NodeHealth.SUSPECTED : NodeHealth.HEALTHY);

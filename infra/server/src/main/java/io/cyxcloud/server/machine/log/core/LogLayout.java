@@ -72,17 +72,19 @@ public final class LogLayout {
 
     /**
      * Orders a partition's replicas so that the preferred leaders are spread over the machines. On
-     * one machine, a single leader needs fewer requests and syncs (D460).
+     * one machine, a single leader needs fewer requests and syncs (D460). Metadata disks come first.
      */
-    public static List<Integer> assignment(Collection<Integer> replicas, int partition) {
+    public static List<Integer> assignment(Collection<Integer> replicas, int partition, Roster roster) {
         List<Integer> ordered = new ArrayList<>(new TreeSet<>(replicas));
         Collections.rotate(ordered, machineCount(replicas) > 1 ? -partition : 0);
+        ordered.sort(Comparator.comparing(id -> !isOnMetadataDisk(roster, id)));
         return List.copyOf(ordered);
     }
 
     /**
      * Returns the brokers that should vote and hold all partitions. They are on as many machines as
-     * possible, and otherwise the present ones, so a broker that is down for a while stays.
+     * possible, then on metadata disks, and otherwise the present ones, so a broker that is down
+     * for a while stays.
      */
     public static Set<Integer> target(LogState log, Roster roster) {
         List<Integer> candidates =
@@ -96,6 +98,7 @@ public final class LogLayout {
         Comparator<Integer> preference =
                 Comparator.comparingLong((Integer id) -> countOnMachine(chosen, id))
                         .thenComparing(id -> log.downMs(id) >= REPLACE_AFTER_MS)
+                        .thenComparing(id -> !isOnMetadataDisk(roster, id))
                         .thenComparing(id -> !log.voters().contains(id))
                         .thenComparing(id -> !log.holdsPartitions(id))
                         .thenComparing(Comparator.naturalOrder());
@@ -165,11 +168,7 @@ public final class LogLayout {
      */
     public static DiskState state(Roster roster, int brokerId) {
         DiskName name = BrokerIds.disk(brokerId);
-        DiskState disk =
-                roster.machine(name.machine())
-                        .flatMap(machine -> machine.disk(name.disk()))
-                        .map(DiskEntry::state)
-                        .orElse(DiskState.ACTIVE);
+        DiskState disk = entry(roster, name).map(DiskEntry::state).orElse(DiskState.ACTIVE);
         return switch (roster.machine(name.machine())
                 .map(MachineEntry::state)
                 .orElse(MachineState.ACTIVE)) {
@@ -177,6 +176,14 @@ public final class LogLayout {
             case DRAINING -> disk == DiskState.ACTIVE ? DiskState.DRAINING : disk;
             case REMOVED -> DiskState.RETIRED;
         };
+    }
+
+    private static boolean isOnMetadataDisk(Roster roster, int brokerId) {
+        return entry(roster, BrokerIds.disk(brokerId)).filter(DiskEntry::metadataOnly).isPresent();
+    }
+
+    private static Optional<DiskEntry> entry(Roster roster, DiskName name) {
+        return roster.machine(name.machine()).flatMap(machine -> machine.disk(name.disk()));
     }
 
     private static int floor(Roster roster) {

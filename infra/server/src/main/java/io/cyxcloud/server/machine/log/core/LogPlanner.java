@@ -26,7 +26,7 @@ public final class LogPlanner {
             return List.of();
         }
         List<LogStep> steps = new ArrayList<>();
-        log.topics().forEach(topic -> steps.addAll(plan(topic, log, target)));
+        log.topics().forEach(topic -> steps.addAll(plan(topic, log, target, roster)));
         // A voter may be the only survivor, so no write may have been acknowledged without it.
         if (steps.stream().noneMatch(LogStep.SetMinInSync.class::isInstance)) {
             planVoters(log, target).ifPresent(steps::add);
@@ -39,7 +39,7 @@ public final class LogPlanner {
         return steps;
     }
 
-    private static List<LogStep> plan(Topic topic, LogState log, Set<Integer> target) {
+    private static List<LogStep> plan(Topic topic, LogState log, Set<Integer> target, Roster roster) {
         // A configuration change makes Kafka forget which stopped replicas may become leader.
         if (!topic.partitions().stream().allMatch(Partition::hasLeader)) {
             return List.of();
@@ -54,11 +54,11 @@ public final class LogPlanner {
             return List.of(new LogStep.SetMinInSync(topic.name(), minInSync));
         }
         return topic.partitions().stream()
-                .flatMap(one -> plan(topic.name(), one, next(one, log, target)).stream())
+                .flatMap(one -> plan(topic.name(), one, next(one, log, target), roster).stream())
                 .toList();
     }
 
-    private static Optional<LogStep> plan(String topic, Partition partition, Set<Integer> next) {
+    private static Optional<LogStep> plan(String topic, Partition partition, Set<Integer> next, Roster roster) {
         if (partition.destination().equals(next)) {
             return Optional.empty();
         }
@@ -67,7 +67,7 @@ public final class LogPlanner {
                     new LogStep.Reassign(
                             topic,
                             partition.index(),
-                            LogLayout.assignment(next, partition.index())));
+                            LogLayout.assignment(next, partition.index(), roster)));
         }
         // Kafka keeps parts of a reassignment that another one replaces.
         return partition.original().stream().anyMatch(partition.inSync()::contains)
@@ -108,6 +108,8 @@ public final class LogPlanner {
         }
         return LogState.without(target, log.voters()).stream()
                 .filter(id -> log.partitions().allMatch(one -> one.inSync().contains(id)))
+                // A cancelled reassignment would take the partition away again.
+                .filter(id -> log.partitions().noneMatch(one -> one.adding().contains(id)))
                 .findFirst()
                 .map(LogStep.AddVoter::new);
     }

@@ -3,7 +3,6 @@ package io.cyxcloud.server.machine.log.core;
 import io.cyxcloud.server.machine.core.DiskEntry;
 import io.cyxcloud.server.machine.core.DiskState;
 import io.cyxcloud.server.machine.core.MachineEntry;
-import io.cyxcloud.server.machine.core.PortBlock;
 import io.cyxcloud.server.machine.core.Roster;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -52,9 +51,9 @@ public final class SlotPlanner {
         Set<Integer> needed = disks(number, log.stream().flatMap(state -> needed(state, roster)));
         Set<Integer> registered =
                 disks(number, log.stream().flatMap(state -> state.brokers().keySet().stream()));
-        Set<Integer> wanted = wanted(machine, count(roster, machine, local, log), local, needed);
+        Set<Integer> wanted = wanted(machine, count(roster, machine, local, log), local, needed, log.isPresent());
         TreeSet<Integer> free =
-                IntStream.range(0, PortBlock.LOG_SLOTS)
+                IntStream.range(0, machine.logSlotCount())
                         .boxed()
                         .collect(Collectors.toCollection(TreeSet::new));
         free.removeAll(local.boundSlots());
@@ -109,9 +108,12 @@ public final class SlotPlanner {
                 .collect(Collectors.toSet());
     }
 
-    /** Prefers the present replicas, and then disks that do not share a file system. */
+    /**
+     * Prefers metadata disks, then the present replicas, then disks that do not share a file
+     * system. A replica moves only while the log runs.
+     */
     private static Set<Integer> wanted(
-            MachineEntry machine, int quota, Local local, Set<Integer> needed) {
+            MachineEntry machine, int quota, Local local, Set<Integer> needed, boolean mayMove) {
         List<DiskEntry> rest = new ArrayList<>(machine.disks());
         rest.removeIf(disk ->
                 disk.state() != DiskState.ACTIVE || !local.working().contains(disk.number()));
@@ -119,8 +121,10 @@ public final class SlotPlanner {
         Set<String> fileSystems = new HashSet<>();
         Comparator<DiskEntry> preference =
                 Comparator.comparing((DiskEntry disk) -> local.broken().contains(disk.number()))
+                        .thenComparing(disk -> !(mayMove && disk.metadataOnly()))
                         .thenComparing(disk -> !needed.contains(disk.number()))
                         .thenComparing(disk -> !hasSlot(disk))
+                        .thenComparing(disk -> !disk.metadataOnly())
                         .thenComparing(disk -> fileSystems.contains(disk.fileSystem()))
                         .thenComparingInt(DiskEntry::number);
         while (wanted.size() < quota && !rest.isEmpty()) {

@@ -67,6 +67,10 @@ final class LogModel {
     }
 
     void addDisk(int machine) {
+        addDisk(machine, false);
+    }
+
+    void addDisk(int machine, boolean metadataOnly) {
         roster =
                 roster.withMachine(
                         machine,
@@ -82,7 +86,7 @@ final class LogModel {
                                             "",
                                             "",
                                             -1,
-                                            0));
+                                            0, metadataOnly));
                         });
     }
 

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LogPlannerTest {
     private static final int RUNS = Integer.getInteger("runs", 30);
@@ -134,6 +136,42 @@ class LogPlannerTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "1, 1, m1-d4 m1-d1 m1-d2",
+        "1, 11, m1-d4 m1-d5 m1-d1",
+        "1, 1111, m1-d4 m1-d5 m1-d6",
+        "2, 112, m1-d4 m1-d5 m2-d4",
+        "3, 222, m2-d4 m1-d1 m3-d1",
+        "4, 234, m2-d4 m3-d4 m4-d4"
+    })
+    void replicasMoveToMetadataDisksWithoutLosingRedundancy(
+            int machineCount, String machinesOfNewDisks, String leaderFirst) {
+        for (int run = 0; run < RUNS; run++) {
+            LogModel model = new LogModel(random);
+            for (int i = 0; i < machineCount; i++) {
+                int machine = i == 0 ? 1 : model.addMachine();
+                model.addDisk(machine);
+                model.addDisk(machine);
+                assertSettles(model);
+            }
+            machinesOfNewDisks.chars().forEach(digit -> model.addDisk(digit - '0', true));
+            for (int round = 0; round < 50; round++) {
+                model.advance(0.6);
+                assertThat(model.acceptsWrites()).isTrue();
+                assertThat(model.state().voters()).hasSizeGreaterThanOrEqualTo(3);
+                assertThat(model.state().partitions())
+                        .allMatch(one -> one.inSync().size() >= 3)
+                        .allMatch(one ->
+                                LogLayout.machineCount(one.inSync()) >= Math.min(3, machineCount));
+            }
+            assertSettles(model);
+            assertThat(LogLayout.assignment(model.state().voters(), 0, model.roster))
+                    .map(id -> BrokerIds.disk(id).toString())
+                    .containsExactly(leaderFirst.split(" ", -1));
+        }
+    }
+
     @Test
     void anEmptiedDiskGetsAnotherBrokerId() {
         DiskName disk = new DiskName(2, 3);
@@ -147,7 +185,7 @@ class LogPlannerTest {
         if (random.nextInt(3) == 0) {
             model.addMachine();
         } else {
-            model.addDisk(active.get(random.nextInt(active.size())).machine());
+            model.addDisk(active.get(random.nextInt(active.size())).machine(), random.nextInt(3) == 0);
         }
     }
 

@@ -1,0 +1,102 @@
+package io.cyxcloud.e2e.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.cyxcloud.e2e.support.ShortLivedJvmFlags;
+import io.cyxcloud.server.machine.core.PortBlock;
+import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.run.MachineOptions;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestInstallation;
+import io.cyxcloud.testkit.cluster.TestPorts;
+import io.cyxcloud.testkit.cluster.TestServer;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+
+/** A server with three disks gets three metadata directories. */
+@Tag("faults")
+@Tag("long")
+class MetadataDisksIT {
+    private static final String BUCKET = "moved";
+    private static final int OBJECT_BYTES = 300_000;
+
+    @Test
+    void theLogAndTheStateMoveAndSurviveALoss(@TempDir Path directory) throws Exception {
+        int port = TestPorts.next(1 + PortBlock.SIZE);
+        List<String> options = new ArrayList<>(List.of("--address=127.0.0.1", "--port=" + port));
+        options.add("--set=server.firstPort=" + (port + 1));
+        List<Path> ssds = MachineOptions.disksIn(directory.resolve("ssd"), 3);
+        Path launcher = TestInstallation.create(directory.resolve("installation"));
+        var root =
+                StaticCredentialsProvider.create(
+                        AwsBasicCredentials.create(
+                                TestServer.ROOT.accessKey(), TestServer.ROOT.secret()));
+        try (var server =
+                        new TestServer(
+                                List.of(launcher.toString()),
+                                ShortLivedJvmFlags.FLAGS,
+                                directory.resolve("m1"));
+                var objects =
+                        new TestBucketClient(
+                                URI.create("http://127.0.0.1:" + port), root, BUCKET, 10)) {
+            assertThat(server.run("doctor").output())
+                    .contains("no server of this user runs")
+                    .doesNotContain("certificate");
+            server.addDisks(3);
+            server.start(options);
+            server.awaitReady();
+            objects.createBucket();
+            objects.put("before", OBJECT_BYTES);
+            server.kill();
+
+            ssds.forEach(ssd -> options.add("--metadata-dir=" + ssd));
+            server.start(options);
+            server.awaitReady();
+            objects.put("erased", OBJECT_BYTES);
+            awaitStatus(server, "HEALTHY", "in sync on m1-d4, m1-d5, m1-d6", "any 1 disk");
+            var _ = server.output("object", "erase", BUCKET, "erased", "--yes", "--now", "--wait");
+            for (Path path : server.disks()) {
+                assertThat(Disk.in(path).orElseThrow().log()).doesNotExist();
+                assertThat(Disk.in(path).orElseThrow().state()).doesNotExist();
+            }
+            ssds.forEach(ssd -> assertThat(ssd.resolve("shards")).doesNotExist());
+            assertThat(server.run("doctor").output()).contains(ssds.getFirst() + " takes ");
+
+            assertThat(ssds.getLast().resolve("state/m1-d6")).exists();
+            Files.move(ssds.getLast(), directory.resolve("lost"));
+            Files.createFile(ssds.getLast());
+            awaitStatus(server, "DEGRADED", "disk m1-d6", "in sync on m1-d1, m1-d4, m1-d5");
+            objects.put("after", OBJECT_BYTES);
+            var _ = server.output("machine", "drain", "m1-d5");
+            server.stop();
+
+            List<String> recover = new ArrayList<>(List.of("log", "recover", "--damaged"));
+            Stream.concat(server.disks().stream(), ssds.stream().limit(2))
+                    .forEach(path -> recover.add(path.toString()));
+            var _ = server.output(recover.toArray(String[]::new));
+            server.start(options);
+            server.awaitReady();
+            for (String key : List.of("before", "after")) {
+                assertThat(objects.get(key)).isEqualTo(TestBucketClient.content(key, OBJECT_BYTES));
+            }
+        }
+    }
+
+    private static void awaitStatus(TestServer server, String... parts) {
+        await().atMost(TestServer.WAIT_MAX)
+                .pollInterval(Duration.ofSeconds(2))
+                .untilAsserted(() -> assertThat(server.run("status").output()).contains(parts));
+        TestServer.report(String.join("; ", parts));
+    }
+}
