@@ -63,13 +63,9 @@ final class FlushCheck {
 
     static Diagnosis judge(Path directory, double medianMs, boolean hasLog) {
         String finding = String.format(Locale.ROOT, "%s takes %.1f ms", directory, medianMs);
-        return hasLog && medianMs >= SLOW_MS
-                ? Diagnosis.warning(
-                        "flush",
-                        finding + ", and every write waits for its log replica",
-                        "for faster small writes, add a faster disk for each log replica with"
-                                + " 'cyxcloud server --metadata-dir'")
-                : Diagnosis.ok("flush", finding);
+        // Hard disks are supported, so the advice is no warning.
+String advice = ", and every write waits for its log replica. For faster small writes, give each replica an SSD with 'cyxcloud server --metadata-dir'";
+return Diagnosis.ok("flush", finding + (hasLog && medianMs >= SLOW_MS ? advice : ""));
     }
 
     private static Diagnosis failed(Path directory, String reason) {

@@ -35,9 +35,9 @@ class ChecksTest {
 
     @Test
     void slowFlushesMatterOnlyUnderALogReplica() {
-        assertThat(FlushCheck.judge(PATH, 4, true).advice()).contains("--metadata-dir");
-        assertThat(FlushCheck.judge(PATH, 3.9, true).grade()).isEqualTo(Grade.OK);
-        assertThat(FlushCheck.judge(PATH, 8, false).grade()).isEqualTo(Grade.OK);
+        assertThat(FlushCheck.judge(PATH, 4, true).finding()).contains("--metadata-dir");
+        assertThat(FlushCheck.judge(PATH, 3.9, true).finding()).endsWith("3.9 ms");
+        assertThat(FlushCheck.judge(PATH, 8, false).finding()).endsWith("8.0 ms");
     }
 
     @Test

@@ -212,7 +212,7 @@ class ArchitectureTest {
         // metrics files and positions are written at every start; documents can be generated again
         String disposable =
                 "ProcessMonitor|ManualCommand|SimulateCommand|MigrationReport|StoreDirectory|DiskLock";
-        String syncedAfterwards = "Salvage|ReconcileCommand";
+        String syncedAfterwards = "Salvage|ReconcileCommand|StateDisk";
         String writes = "write|writeString|move|copy|newOutputStream|newBufferedWriter";
         noClasses()
                 .that()

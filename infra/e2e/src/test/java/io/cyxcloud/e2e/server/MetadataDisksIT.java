@@ -26,7 +26,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
 /** A server with three disks gets three metadata directories. */
 @Tag("faults")
-@Tag("long")
+
 class MetadataDisksIT {
     private static final String BUCKET = "moved";
     private static final int OBJECT_BYTES = 300_000;
