@@ -8,6 +8,7 @@ import io.cyxcloud.shardstore.engine.api.EngineHealth;
 import io.cyxcloud.shardstore.engine.api.EngineListener;
 import io.cyxcloud.shardstore.engine.api.EngineReport;
 import io.cyxcloud.shardstore.engine.api.LatencyWindow;
+import io.cyxcloud.shardstore.engine.api.RequestPriority;
 import io.cyxcloud.shardstore.engine.api.SpacePressure;
 import io.cyxcloud.shardstore.engine.index.CloseGuard;
 import io.cyxcloud.shardstore.engine.index.DamageSigns;
@@ -89,6 +90,7 @@ public final class ShardEngine implements AutoCloseable {
     private final Committer committer;
     private final StreamedPut.Context uploads;
     private final WriteGate gate;
+    private final RequestPriority priority;
     private final ShardReader reader;
     private final Scrubber scrubber;
     private final DiskMaintenance maintenance;
@@ -115,13 +117,23 @@ public final class ShardEngine implements AutoCloseable {
      */
     public static ShardEngine open(
             Path directory, EngineConfig config, EngineListener listener, InstantSource clock) {
+        return open(directory, config, listener, clock, new RequestPriority());
+    }
+
+    /** Opens the directory likewise, with maintenance that yields to the given requests. */
+    public static ShardEngine open(
+            Path directory,
+            EngineConfig config,
+            EngineListener listener,
+            InstantSource clock,
+            RequestPriority priority) {
         DirectoryLock lock = DirectoryLock.acquire(directory);
         try {
             SegmentFiles files =
                     new DiskSegmentFiles(directory.resolve("segments"), config.directWrites());
             IndexSource source = IndexSource.rocks(directory.resolve("index"));
             String name = String.valueOf(directory.getFileName());
-            return new ShardEngine(name, files, source, config, listener, clock, lock);
+            return new ShardEngine(name, files, source, config, listener, clock, priority, lock);
         } catch (IOException | ShardIndex.IndexException e) {
             lock.close();
             throw new StorageDirectoryException(
@@ -158,10 +170,12 @@ public final class ShardEngine implements AutoCloseable {
             EngineConfig config,
             EngineListener listener,
             InstantSource clock,
+            RequestPriority priority,
             AutoCloseable lock)
             throws IOException {
         this.config = config;
         this.clock = clock;
+        this.priority = priority;
         this.lock = lock;
         this.listener = listener;
         this.files = files;
@@ -201,11 +215,11 @@ public final class ShardEngine implements AutoCloseable {
                         usage,
                         config.maintenance(),
                         this::checkSpace,
+                        priority,
                         damage);
         if (recovered.foundDamage()) {
             damage.add();
         }
-        committer.start();
         maintenance.start();
     }
 
@@ -381,6 +395,11 @@ public final class ShardEngine implements AutoCloseable {
         return maintenanceError == null
                 ? new EngineHealth.Healthy()
                 : new EngineHealth.Degraded(maintenanceError);
+    }
+
+    /** Returns the requests to which background work on this disk yields. */
+    public RequestPriority priority() {
+        return priority;
     }
 
     /** Returns the signs of damage from recovery, reads and maintenance. */

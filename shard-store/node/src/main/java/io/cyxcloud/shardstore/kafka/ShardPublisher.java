@@ -9,6 +9,7 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.DeletedShard;
+import io.cyxcloud.shardstore.engine.api.DiskThreads;
 import io.cyxcloud.shardstore.engine.api.DurableChange;
 import io.cyxcloud.shardstore.engine.api.EngineListener;
 import io.cyxcloud.shardstore.engine.api.StoredShard;
@@ -108,7 +109,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     public void start(ShardEngine engine) {
         this.engine = engine;
         Thread publishing =
-                Thread.ofPlatform().name("publisher-" + node).unstarted(() -> run(engine));
+                Thread.ofVirtual().name("publisher-" + node).unstarted(() -> run(engine));
         thread = publishing;
         publishing.start();
     }
@@ -211,7 +212,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     private void run(ShardEngine engine) {
         try {
             try {
-                replay(engine);
+                DiskThreads.run(() -> replay(engine));
             } catch (UncheckedIOException | ShardException e) {
                 // Freeze the checkpoint so that the next start retries the replay. New changes are
                 // still published.
@@ -229,7 +230,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
         }
     }
 
-    private void replay(ShardEngine engine) throws InterruptedException {
+    private void replay(ShardEngine engine) {
         List<DurableChange> window = new ArrayList<>();
         engine.replay(
                 engine.published(),
@@ -337,12 +338,12 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     /**
      * Saves the published position. A failure only causes duplicate events after the next start.
      */
-    private void checkpoint(ShardEngine engine, LogPoint upTo) {
+    private void checkpoint(ShardEngine engine, LogPoint upTo) throws InterruptedException {
         if (!checkpointEnabled) {
             return;
         }
         try {
-            engine.markPublished(upTo);
+            DiskThreads.run(() -> engine.markPublished(upTo));
         } catch (ShardException e) {
             checkpointEnabled = false;
             LOG.error("node {}: failed to save the published position {}", node, upTo, e);

@@ -7,6 +7,7 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.shardstore.engine.api.DiskThreads;
 import io.cyxcloud.shardstore.engine.api.EngineHealth;
 import io.cyxcloud.shardstore.engine.api.LatencyWindow;
 import io.cyxcloud.shardstore.engine.write.RejectedPut;
@@ -24,10 +25,10 @@ import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
@@ -35,7 +36,8 @@ import java.util.function.Supplier;
 /**
  * Serves shard requests from the node's disks. Methods are called on event loops, so disk reads run
  * on a small thread pool and fail with BUSY when its queue is full. A read that finds a shard
- * missing or corrupt also reports it to the event log.
+ * missing or corrupt also reports it to the event log. Only gateways serve clients, so the reads
+ * of other roles have a pool of their own, and yield.
  */
 final class DiskShardHandler implements ShardHandler, AutoCloseable {
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
@@ -47,7 +49,8 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     private final NodeId self;
     private final NodeDisks disks;
     private final InstantSource clock;
-    private final ThreadPoolExecutor readers;
+    private final ExecutorService readers;
+    private final ExecutorService backgroundReaders;
 
     /** Limits reports to one per shard and interval: a popular missing shard fails many reads. */
     private final Cache<ShardId, Boolean> reported;
@@ -66,14 +69,10 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
                         .ticker(() -> TimeUnit.MILLISECONDS.toNanos(clock.millis()))
                         .executor(Runnable::run)
                         .build();
-        this.readers =
-                new ThreadPoolExecutor(
-                        limits.readThreads(),
-                        limits.readThreads(),
-                        0,
-                        TimeUnit.SECONDS,
-                        new ArrayBlockingQueue<>(limits.readQueueCountMax()),
-                        Thread.ofPlatform().name("reader-" + self + "-", 0).factory());
+        int threads = limits.readThreads();
+        this.readers = DiskThreads.pool("reader-" + self, threads, limits.readQueueCountMax());
+        this.backgroundReaders =
+                DiskThreads.pool("background-reader-" + self, threads, limits.readQueueCountMax());
     }
 
     @Override
@@ -85,7 +84,7 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
             return CompletableFuture.failedFuture(saturated());
         }
         if (disks.count() == 1) {
-            return disks.put(id, shard, blake3);
+            return track(from, disks.put(id, shard, blake3));
         }
         // Finding the shard's disk requires index lookups, which may block on disk reads.
         CompletableFuture<Void> response = new CompletableFuture<>();
@@ -105,7 +104,7 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
             payload.release();
             response.completeExceptionally(busy("queue full"));
         }
-        return response;
+        return track(from, response);
     }
 
     @Override
@@ -114,10 +113,33 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
             return new RejectedPut(saturated());
         }
         try {
-            return disks.upload(id, lengthBytesMax, readers);
+            return track(from, disks.upload(id, lengthBytesMax, readers));
         } catch (RejectedExecutionException e) {
             return new RejectedPut(busy("queue full"));
         }
+    }
+
+    private <T> CompletableFuture<T> track(PeerIdentity from, CompletableFuture<T> request) {
+        return from.role() == PeerRole.GATEWAY ? disks.priority().track(request) : request;
+    }
+
+    private ShardReceiver track(PeerIdentity from, ShardReceiver upload) {
+        return new ShardReceiver() {
+            @Override
+            public CompletableFuture<Void> write(ShardSlice piece) {
+                return track(from, upload.write(piece));
+            }
+
+            @Override
+            public CompletableFuture<Void> finish(Bytes blake3) {
+                return track(from, upload.finish(blake3));
+            }
+
+            @Override
+            public void abort() {
+                upload.abort();
+            }
+        };
     }
 
     private ShardException saturated() {
@@ -128,7 +150,7 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     public CompletableFuture<ShardSlice> get(
             PeerIdentity from, ShardId id, int offset, int lengthBytes) {
         long startNs = System.nanoTime();
-        return onReader(() -> {
+        return readData(from, () -> {
             try {
                 ShardSlice slice = disks.read(id, offset, lengthBytes);
                 if (from.role() == PeerRole.GATEWAY) {
@@ -173,7 +195,7 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
 
     @Override
     public CompletableFuture<ShardStat> verify(PeerIdentity from, ShardId id) {
-        return onReader(() -> {
+        return readData(from, () -> {
             try {
                 return disks.verify(id);
             } catch (ShardException e) {
@@ -220,10 +242,28 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
         }
     }
 
+    private <T> CompletableFuture<T> readData(PeerIdentity from, Supplier<T> read) {
+        return from.role() == PeerRole.GATEWAY
+                ? track(from, onReader(read))
+                : submit(this::runInBackground, read);
+    }
+
+    private void runInBackground(Runnable read) {
+        backgroundReaders.execute(() -> {
+            long startNanos = System.nanoTime();
+            read.run();
+            disks.priority().yieldAfterStep(startNanos);
+        });
+    }
+
     private <T> CompletableFuture<T> onReader(Supplier<T> read) {
+        return submit(readers, read);
+    }
+
+    private static <T> CompletableFuture<T> submit(Executor pool, Supplier<T> read) {
         CompletableFuture<T> response = new CompletableFuture<>();
         try {
-            readers.execute(() -> {
+            pool.execute(() -> {
                 try {
                     response.complete(read.get());
                 } catch (RuntimeException e) {
@@ -244,8 +284,10 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     @Override
     public void close() {
         readers.shutdown();
+        backgroundReaders.shutdown();
         try {
-            var _ = readers.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
+            var _ = readers.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)
+                    && backgroundReaders.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -7,6 +7,7 @@ import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.engine.api.EngineHealth;
 import io.cyxcloud.shardstore.engine.api.EngineReport;
+import io.cyxcloud.shardstore.engine.api.RequestPriority;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
 import io.cyxcloud.shardstore.kafka.ShardPublisher;
@@ -64,12 +65,13 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
      */
     static NodeDisks open(StorageNodeConfig config, ShardEventSink facts, InstantSource clock) {
         NodeIdentity.claim(config.dataDirs(), config.id());
+        RequestPriority priority = new RequestPriority();
         List<NodeDisk> disks = new ArrayList<>();
         List<LostDisk> lost = new ArrayList<>();
         @Nullable StorageDirectoryException last = null;
         for (Path directory : config.dataDirs()) {
             try {
-                disks.add(open(directory, config, facts, clock));
+                disks.add(open(directory, config, facts, clock, priority));
             } catch (StorageDirectoryException e) {
                 last = e;
                 if (e.isRejection()) {
@@ -87,12 +89,12 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     }
 
     private static NodeDisk open(
-            Path directory, StorageNodeConfig config, ShardEventSink facts, InstantSource clock) {
+            Path directory, StorageNodeConfig config, ShardEventSink facts, InstantSource clock, RequestPriority priority) {
         ShardPublisher publisher =
                 new ShardPublisher(
                         config.id(), facts, clock, config.limits().unpublishedCountMax());
         ShardEngine engine =
-                ShardEngine.open(directory, engineConfigFor(directory, config), publisher, clock);
+                ShardEngine.open(directory, engineConfigFor(directory, config), publisher, clock, priority);
         return new NodeDisk(directory, engine, publisher);
     }
 
@@ -116,6 +118,11 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     /** Returns the number of disks that were opened. */
     int count() {
         return disks.size();
+    }
+
+    /** Returns the priority that all disks share. */
+    RequestPriority priority() {
+        return disks.getFirst().engine().priority();
     }
 
     /**

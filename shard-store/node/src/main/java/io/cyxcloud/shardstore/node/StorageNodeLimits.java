@@ -7,7 +7,7 @@ import java.time.Duration;
  * The limits of a storage node, apart from those of its engine.
  *
  * @param server admission limits, above which requests get BUSY
- * @param readThreads number of disk read threads
+ * @param readThreads maximum disk read threads for gateways, and as many for other roles
  * @param readQueueCountMax maximum queued reads; further reads get BUSY
  * @param unpublishedCountMax maximum stored shards not yet published to the event log; further puts
  *     get BUSY

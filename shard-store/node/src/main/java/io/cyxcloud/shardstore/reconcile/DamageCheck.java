@@ -139,7 +139,9 @@ public final class DamageCheck {
             ShardPage.Entry shard = all.next();
             sleeper.await(Duration.ofSeconds(shard.stat().sizeBytes()).dividedBy(BYTES_PER_SECOND));
             try {
+                long startNanos = System.nanoTime();
                 var _ = shards.verify(shard.id());
+                engine.priority().yieldAfterStep(startNanos);
             } catch (ShardException e) {
                 if (e.failure() == ShardFailure.CORRUPT) {
                     count++;

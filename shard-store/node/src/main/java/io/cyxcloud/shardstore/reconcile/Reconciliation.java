@@ -1,6 +1,7 @@
 package io.cyxcloud.shardstore.reconcile;
 
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.shardstore.engine.api.DiskThreads;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
 import java.io.IOException;
 import java.time.Duration;
@@ -54,23 +55,22 @@ public final class Reconciliation implements AutoCloseable {
         this.known = known;
         this.eventSink = eventSink;
         this.limits = limits;
-        // On a disk that hangs, a virtual thread would take its carrier with it.
-        this.thread = Thread.ofPlatform().daemon().name("reconciliation-" + self).start(this::run);
+        this.thread = Thread.ofVirtual().name("reconciliation-" + self).start(this::run);
     }
 
     private void run() {
         try {
             watchFor(jittered(limits.initialDelay().multipliedBy(3).dividedBy(4), 3));
             while (true) {
-                round();
+                DiskThreads.run(this::round);
                 watchFor(jittered(limits.interval(), 4));
             }
-        } catch (ReconcileSleeper.StoppedException e) {
+        } catch (ReconcileSleeper.StoppedException | InterruptedException e) {
             LOG.debug("node {}: reconciliation stopped", self);
         }
     }
 
-    private void watchFor(Duration pause) {
+    private void watchFor(Duration pause) throws InterruptedException {
         if (damage.isEmpty()) {
             await(pause);
             return;
@@ -78,15 +78,19 @@ public final class Reconciliation implements AutoCloseable {
         long endNs = System.nanoTime() + pause.toNanos();
         do {
             await(DAMAGE_POLL);
-            try {
-                damage.get().step(() -> newRound().reportLost(), this::await);
-            } catch (ReconcileSleeper.StoppedException e) {
-                throw e;
-            } catch (IOException | RuntimeException e) {
-                LOG.info("node {}: cannot check for damage yet: {}", self, e.toString());
-                await(limits.settleTime());
-            }
+            DiskThreads.run(() -> check(damage.get()));
         } while (System.nanoTime() - endNs < 0);
+    }
+
+    private void check(DamageCheck check) {
+        try {
+            check.step(() -> newRound().reportLost(), this::await);
+        } catch (ReconcileSleeper.StoppedException e) {
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            LOG.info("node {}: cannot check for damage yet: {}", self, e.toString());
+            await(limits.settleTime());
+        }
     }
 
     private ReconcileRound newRound() {

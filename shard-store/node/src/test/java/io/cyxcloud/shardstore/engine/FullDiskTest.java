@@ -22,6 +22,7 @@ final class FullDiskTest {
 
     @BeforeEach
     void fill() throws IOException {
+        store.files.freeBytes = 1L << 30; // too little for zeros to be written ahead
         store.open();
         for (int number = 0; number < COUNT; number++) {
             assertThat(put(number)).isEmpty();

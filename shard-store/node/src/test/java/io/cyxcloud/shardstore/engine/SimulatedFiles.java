@@ -111,6 +111,9 @@ public final class SimulatedFiles implements SegmentFiles {
     long reserveBytes;
     boolean reserved = true;
     boolean punchesHoles = true;
+    boolean overwritesInPlace = true;
+    int syncCount;
+    final List<LogPoint> reads = new ArrayList<>();
     public final Map<Long, IOException> unreadable = new HashMap<>();
     private final NavigableMap<Long, Content> segments = new TreeMap<>();
 
@@ -196,6 +199,11 @@ public final class SimulatedFiles implements SegmentFiles {
     }
 
     @Override
+    public boolean overwritesInPlace() {
+        return overwritesInPlace;
+    }
+
+    @Override
     public void ensureHeadroom(long bytes) {
         reserved &= freeBytes() >= bytes;
     }
@@ -227,6 +235,7 @@ public final class SimulatedFiles implements SegmentFiles {
         if (content == null) {
             throw new NoSuchFileException("segment " + at.segment());
         }
+        reads.add(at);
         long from = at.offset() + skipBytes;
         if (from + into.remaining() > content.sizeBytes) {
             throw new EOFException("segment " + at.segment());
@@ -276,6 +285,7 @@ public final class SimulatedFiles implements SegmentFiles {
 
         @Override
         public void sync() throws IOException {
+            syncCount++;
             faults.step(true, content::sync);
         }
 

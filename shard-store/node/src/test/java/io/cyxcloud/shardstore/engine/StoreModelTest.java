@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -247,8 +248,12 @@ final class StoreModelTest {
             } else if (dice == 5 && !upload.isWritten()) {
                 recordStep("piece of " + upload.number);
                 upload.writePiece();
+            } else if (dice < 8) {
+                finishUploads(List.of(upload));
             } else {
-                finishUpload(upload);
+                Set<Integer> numbers = new HashSet<>();
+                Collections.shuffle(uploads, random);
+                finishUploads(uploads.stream().filter(one -> numbers.add(one.number)).toList());
             }
         }
         for (SimulatedStore.Upload upload : uploads) {
@@ -266,16 +271,25 @@ final class StoreModelTest {
         return upload;
     }
 
-    private void finishUpload(SimulatedStore.Upload upload) {
-        int number = upload.number;
-        recordStep("finish upload of " + number);
-        uploads.remove(upload);
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        PendingRecord record = upload.finish(done);
-        if (!stored.contains(number)) {
-            indeterminate.add(number);
+    private void finishUploads(List<SimulatedStore.Upload> group) {
+        List<Runnable> completions = new ArrayList<>();
+        List<PendingRecord> batch = new ArrayList<>();
+        for (SimulatedStore.Upload upload : group) {
+            recordStep("finish upload of " + upload.number);
+            uploads.remove(upload);
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            batch.add(upload.finish(done));
+            if (!stored.contains(upload.number)) {
+                indeterminate.add(upload.number);
+            }
+            completions.add(() -> applyUploadOutcome(upload, done));
         }
-        store.log.commit(List.of(record));
+        store.log.commit(batch);
+        completions.forEach(Runnable::run);
+    }
+
+    private void applyUploadOutcome(SimulatedStore.Upload upload, CompletableFuture<Void> done) {
+        int number = upload.number;
         if (done.isCompletedExceptionally()
                 && ShardException.of(done.exceptionNow()).failure() == ShardFailure.BUSY) {
             recordStep("  overtaken");
@@ -500,12 +514,13 @@ final class StoreModelTest {
         for (int round = 0; round < 3; round++) {
             // These stay open while later records are committed and segments are compacted.
             SimulatedStore.Upload early = startUpload(18 + round, 9_000);
+            SimulatedStore.Upload beside = startUpload(1 + (round + 1) % 3 * 6, 0);
             SimulatedStore.Upload aborted = startUpload(1, 0);
             SimulatedStore.Upload late = startUpload(21 + round, 0);
             for (int i = 0; i < 6; i++) {
                 applyOperation(round * 6 + i, true);
             }
-            finishUpload(early);
+            finishUploads(List.of(beside, early));
             uploads.remove(aborted);
             store.log.abort(aborted.reservation);
             for (int i = 0; i < 5; i++) {
@@ -515,7 +530,7 @@ final class StoreModelTest {
             while (store.compactor.step(SpacePressure.LOW, bytes -> true)) {
                 store.checkUsage();
             }
-            finishUpload(late);
+            finishUploads(List.of(late));
         }
     }
 

@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -193,6 +194,33 @@ final class StorageNodeTest {
             return rejected.failure();
         }
         throw e;
+    }
+
+    @Test
+    void aRequestOvertakesQueuedRepairReads() throws IOException {
+        start();
+        put(1);
+        PeerIdentity repair = new PeerIdentity(PeerRole.REPAIR, "r1");
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        Thread test = Thread.currentThread();
+        Runnable blockReader =
+                () -> {
+                    if (!Thread.currentThread().equals(test)) {
+                        released.join();
+                    }
+                };
+        while (listener.handler.verify(repair, shard(1)).thenRun(blockReader).isDone()) {
+            // The read ended before the callback was attached.
+        }
+        var queued = listener.handler.get(repair, shard(1), 0, 1);
+        try {
+            var request = listener.handler.get(GATEWAY, shard(1), 0, 1);
+            assertThat(request.thenApply(slice -> slice.blocks().release())).succeedsWithin(TIMEOUT);
+            assertThat(queued).isNotDone();
+        } finally {
+            released.complete(null);
+        }
+        queued.join().blocks().release();
     }
 
     @Test

@@ -34,7 +34,8 @@ final class Bay {
     /** After an I/O error a disk is tried again, at intervals that double up to the maximum. */
     private static final int RETRY_ROUNDS_MIN = 15;
 
-    private static final int RETRY_ROUNDS_MAX = 900;
+    /** Below repair's default grace period, so that a disk is not rebuilt while it waits. */
+    private static final int RETRY_ROUNDS_MAX = 600;
 
     private final Path path;
     private final boolean metadataOnly;

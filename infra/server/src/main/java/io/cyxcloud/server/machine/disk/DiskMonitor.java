@@ -215,15 +215,10 @@ final class DiskMonitor {
         boolean isDispensable =
                 (machines.size() == 1 ? comparableTo(bay).count() : machines.size()) >= REDUNDANT_COUNT
                         && all.stream().allMatch(disk -> disk.state().isWorking());
-        boolean hasLog =
-                bay.disk()
-                        .flatMap(disk -> entry(disk.label()))
-                        .filter(disk -> disk.logSlot() != DiskEntry.NO_LOG_SLOT)
-                        .isPresent();
         if (bay.pace().hangs(others, isSole ? SOLE_DISK_ROUNDS : HOST_STALL_ROUNDS)) {
             bay.stall();
             remove(bay, "it does not respond");
-        } else if (isDispensable && bay.pace().isSlow(others, hasLog)) {
+        } else if (isDispensable && bay.pace().isSlow(others)) {
             bay.stall();
             remove(bay, "its writes are far slower than those of the other disks");
             bay.backOff();

@@ -24,12 +24,8 @@ final class WritePace {
     /** After this many quick syncs in a row, a disk is evidence that the host works. */
     static final int QUICK_SYNCS = 3;
 
+    /** Leaves room for a sync that queues behind nine others on a slow hard disk. */
     static final long SLOW_MS = 500;
-
-    /**
-     * A write waits for dozens of syncs on every log replica, so their disks have a lower limit.
-     */
-    static final long SLOW_FOR_LOG_MS = 100;
 
     private static final int SLOW_FACTOR = 50;
 
@@ -58,7 +54,7 @@ final class WritePace {
 
     /** Returns whether the disk needs watching, for which all disks sync in every round. */
     boolean isInDoubt() {
-        return waitedRounds > 0 || syncsMs.getFirst() >= SLOW_FOR_LOG_MS;
+        return waitedRounds > 0 || syncsMs.getFirst() >= SLOW_MS;
     }
 
     /** Returns whether a write has waited for more than a round. */
@@ -76,14 +72,14 @@ final class WritePace {
     }
 
     /** Returns whether writes are persistently far slower than on every other disk. */
-    boolean isSlow(List<WritePace> others, boolean hasLog) {
+    boolean isSlow(List<WritePace> others) {
         if (others.isEmpty() || !others.stream().allMatch(WritePace::isQuick)) {
             return false;
         }
         long limitMs =
                 others.stream()
                         .mapToLong(other -> SLOW_FACTOR * other.fastestMs())
-                        .reduce(hasLog ? SLOW_FOR_LOG_MS : SLOW_MS, Math::max);
+                        .reduce(SLOW_MS, Math::max);
         LongSummaryStatistics slow =
                 syncsMs.stream()
                         .mapToLong(ms -> ms)

@@ -39,39 +39,48 @@ class WritePaceTest {
     }
 
     @Test
-    void aDiskWithALogReplicaHasALowerLimit() {
-        WritePace noisy = synced(9, 2);
-        noisy.onWritten(true, 40);
-        assertThat(synced(5, 200).isSlow(List.of(noisy), true)).isTrue();
-        assertThat(synced(9, 200).isSlow(List.of(synced(9, 8)), true)).isFalse();
-        assertThat(synced(9, 30).isSlow(List.of(synced(9, 0)), true)).isFalse();
+    void aBusyHardDiskIsNotSlowBesideSsdsOrOtherHardDisks() {
+        for (int otherMs : new int[] {0, 8, 50, 450}) {
+            assertThat(synced(99, 450).isSlow(List.of(synced(9, otherMs)))).isFalse();
+        }
+        assertThat(synced(99, 2_000).isSlow(List.of(synced(9, 600)))).isFalse();
+    }
+
+    @Test
+    void aDiskIsQuickAgainThreeSyncsAfterAPause() {
+        WritePace paused = waiting(9);
+        for (long elapsedMs : new long[] {9_000, 200, 50, 50}) {
+            paused.onWritten(true, elapsedMs);
+            assertThat(paused.isSlow(List.of(synced(9, 0)))).isFalse();
+        }
+        assertThat(paused.isQuick()).isTrue();
     }
 
     @Test
     void aSlowerDiskIsNotFoundLater() {
         List<WritePace> others = List.of(synced(9, 8));
-        assertThat(synced(3, 1_200).isSlow(others, true)).isTrue();
-        assertThat(synced(2, 2_400).isSlow(others, true)).isTrue();
-        assertThat(synced(1, 3_900).isSlow(others, true)).isFalse();
+        assertThat(synced(3, 1_200).isSlow(others)).isTrue();
+        assertThat(synced(2, 2_400).isSlow(others)).isTrue();
+        assertThat(synced(1, 3_900).isSlow(others)).isFalse();
     }
 
     @Test
     void slowSyncsOfDifferentLengthsAddUp() {
         WritePace queued = synced(1, 800);
         queued.onWritten(true, 3_200);
-        assertThat(queued.isSlow(List.of(synced(9, 8)), true)).isTrue();
+        assertThat(queued.isSlow(List.of(synced(9, 8)))).isTrue();
 
         queued.onWritten(true, 8);
         queued.onWritten(true, 3_200);
-        assertThat(queued.isSlow(List.of(synced(9, 8)), true)).isFalse();
+        assertThat(queued.isSlow(List.of(synced(9, 8)))).isFalse();
     }
 
     @Test
     void aDiskIsSlowOnlyIfItStaysFarBehindAllOthers() {
-        assertThat(synced(5, 800).isSlow(List.of(synced(9, 8)), false)).isTrue();
-        assertThat(synced(4, 800).isSlow(List.of(synced(9, 8)), false)).isFalse();
-        assertThat(synced(9, 100).isSlow(List.of(synced(9, 1)), false)).isFalse();
-        assertThat(synced(9, 800).isSlow(List.of(synced(9, 8), synced(9, 90)), false)).isFalse();
-        assertThat(synced(9, 800).isSlow(List.of(), false)).isFalse();
+        assertThat(synced(5, 800).isSlow(List.of(synced(9, 8)))).isTrue();
+        assertThat(synced(4, 800).isSlow(List.of(synced(9, 8)))).isFalse();
+        assertThat(synced(9, 100).isSlow(List.of(synced(9, 1)))).isFalse();
+        assertThat(synced(9, 800).isSlow(List.of(synced(9, 8), synced(9, 90)))).isFalse();
+        assertThat(synced(9, 800).isSlow(List.of())).isFalse();
     }
 }

@@ -138,6 +138,11 @@ public final class DiskSegmentFiles implements SegmentFiles {
     }
 
     @Override
+    public boolean overwritesInPlace() {
+        return !Set.of("btrfs", "zfs", "bcachefs", "f2fs").contains(fileStore.type());
+    }
+
+    @Override
     public boolean punchHole(LogPoint from, long lengthBytes) {
         return NativeFiles.punchHole(path(from.segment()), from.offset(), lengthBytes);
     }

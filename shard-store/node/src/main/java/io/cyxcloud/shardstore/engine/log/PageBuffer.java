@@ -63,6 +63,14 @@ final class PageBuffer {
         }
     }
 
+    /** Adds whole pages of zeros. Must be called at a page boundary. */
+    void putZeros(long bytes) throws IOException {
+        for (long added = 0; added < bytes; added += PAGE) {
+            flushIfFull();
+            buffer.put(ZEROS);
+        }
+    }
+
     /** Fills the current page with zeros. */
     void endPage() {
         buffer.put(ZEROS, 0, -buffer.position() & (PAGE - 1));

@@ -1,6 +1,7 @@
 package io.cyxcloud.shardstore.engine.log;
 
 import io.netty.buffer.ByteBuf;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,11 @@ public final class PendingRecord {
 
     public @Nullable Reservation reservation() {
         return reservation;
+    }
+
+    /** Returns the reservation of a record that is known to be streamed. */
+    public Reservation region() {
+        return Objects.requireNonNull(reservation);
     }
 
     public Purpose purpose() {

@@ -15,6 +15,11 @@ public interface SegmentFiles extends AutoCloseable {
     /** Returns the usable free space of the file system. */
     long freeBytes() throws IOException;
 
+    /** Returns false if the file system is known to copy on write. */
+    default boolean overwritesInPlace() {
+        return true;
+    }
+
     /**
      * Frees the blocks of a range of whole pages, which then reads as zeros. Not durable.
      *

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>A streamed record is therefore never torn, wherever it lies in the log, and an unfinished one
- * is padding. Space is preallocated so that syncs need no block allocation. The file still ends
- * where the written bytes end, so a torn tail can simply be truncated after a crash.
+ * is padding. Space is preallocated so that syncs need no block allocation. The file ends at
+ * most one batch after the start of the last append, so recovery knows which tail may be torn.
  */
 public final class SegmentWriter implements AutoCloseable {
     /** Receives the size of a segment, including its reservations. */
@@ -53,7 +53,13 @@ public final class SegmentWriter implements AutoCloseable {
     /** A shorter unused region is not worth a hole, which splits the file's extents. */
     private static final int HOLE_BYTES_MIN = 64 << 10;
 
+    /** A hard disk writes this in a fifth of the time of the flush that it saves (D479). */
+    private static final long SMALL_BATCH_BYTES_MAX = 256 << 10;
+
+    private static final long ZERO_BYTES_MAX = 2 << 20;
+
     private final SegmentFiles files;
+    private final long batchBytesMax;
     private final long segmentSizeBytesMax;
     private final SizeListener sizes;
     private final PageBuffer buffer;
@@ -61,12 +67,20 @@ public final class SegmentWriter implements AutoCloseable {
     // In log order. The last one is the newest segment.
     private final List<WritableSegment> segments = new ArrayList<>();
 
+    // By how much small batches have recently outweighed other writes.
+    private long smallBytes;
+
     /** Resumes writing at {@code end} and truncates anything beyond it in that segment. */
     public SegmentWriter(
-            SegmentFiles files, LogPoint end, long segmentSizeBytesMax, SizeListener sizes)
+            SegmentFiles files,
+            LogPoint end,
+            long segmentSizeBytesMax,
+            long batchBytesMax,
+            SizeListener sizes)
             throws IOException {
         this.files = files;
         this.segmentSizeBytesMax = segmentSizeBytesMax;
+        this.batchBytesMax = batchBytesMax;
         this.sizes = sizes;
         this.wipe = new SegmentWipe(files);
         Long size = files.sizes().get(end.segment());
@@ -188,6 +202,7 @@ public final class SegmentWriter implements AutoCloseable {
             buffer.endPage();
             at = at.plus(record.recordBytes());
         }
+        zeroAhead(segment, bytes);
         buffer.flush();
         segment.file.sync();
         segment.durableTo = at.offset();
@@ -196,11 +211,32 @@ public final class SegmentWriter implements AutoCloseable {
     }
 
     /**
+     * Follows a small batch with zeros for the next ones to overwrite. Their syncs then change
+     * neither size nor extents, so the file system need not commit its journal.
+     */
+    private void zeroAhead(WritableSegment segment, long batchBytes) throws IOException {
+        boolean isSmall = batchBytes <= SMALL_BATCH_BYTES_MAX;
+        smallBytes =
+                Math.clamp(smallBytes + (isSmall ? batchBytes : -batchBytes), 0, ZERO_BYTES_MAX);
+        long from = segment.allocatedTo + batchBytes;
+        if (isSmall
+                && from > segment.zeroedTo
+                && smallBytes >= PREALLOCATE_WRITES * batchBytes
+                && files.overwritesInPlace()
+                && files.freeBytes() >= PREALLOCATE_FREE_BYTES_MIN) {
+            long to = segment.allocatedTo + Math.min(smallBytes, batchBytesMax);
+            segment.zeroedTo = Math.min(to, segmentSizeBytesMax) & -PAGE;
+            buffer.putZeros(segment.zeroedTo - from);
+        }
+    }
+
+    /**
      * Places a reservation at {@link #end}. It must fit, and its first piece must follow at once.
      */
     public void reserve(Reservation reservation) throws IOException {
         WritableSegment segment = newest();
         preallocate(segment.allocatedTo + reservation.regionBytes());
+        smallBytes = Math.max(0, smallBytes - reservation.regionBytes());
         reservation.place(end());
         segment.reservations.add(reservation);
         segment.allocatedTo = reservation.endOffset();
@@ -229,27 +265,36 @@ public final class SegmentWriter implements AutoCloseable {
     }
 
     /**
-     * Turns a reservation into a durable record. The caller must {@link #release} it afterwards.
-     * Fails like {@link #append}.
+     * Turns reservations of one segment into durable records, with two syncs for all. The caller
+     * must {@link #release} them afterwards. Fails like {@link #append}.
      */
-    public void commit(Reservation reservation, PendingRecord record) throws IOException {
-        LogPoint at = reservation.position();
-        if (reservation.writtenBytes != record.recordBytes()) {
-            throw new IllegalStateException("the payload at " + at + " does not match its header");
-        }
-        WritableSegment segment = writable(at.segment());
-        LogPoint end = at.plus(record.recordBytes());
-        boolean last = reservation.endOffset() == segment.allocatedTo;
-        if (!last && end.offset() < reservation.endOffset()) {
-            writePadding(segment, end, (int) (reservation.endOffset() - end.offset()));
+    public void commit(long number, List<PendingRecord> records) throws IOException {
+        WritableSegment segment = writable(number);
+        long durableTo = segment.durableTo;
+        for (PendingRecord record : records) {
+            Reservation reservation = record.region();
+            LogPoint at = reservation.position();
+            if (reservation.writtenBytes != record.recordBytes()) {
+                throw new IllegalStateException(
+                        "the payload at " + at + " does not match its header");
+            }
+            LogPoint end = at.plus(record.recordBytes());
+            boolean last = reservation.endOffset() == segment.allocatedTo;
+            if (!last && end.offset() < reservation.endOffset()) {
+                writePadding(segment, end, (int) (reservation.endOffset() - end.offset()));
+            }
+            durableTo = Math.max(durableTo, end.offset());
         }
         segment.file.sync();
-        buffer.seek(segment.file, at.offset());
-        buffer.putHeader(record.header(), at, record.crcs());
-        buffer.flush();
+        for (PendingRecord record : records) {
+            LogPoint at = record.region().position();
+            buffer.seek(segment.file, at.offset());
+            buffer.putHeader(record.header(), at, record.crcs());
+            buffer.flush();
+        }
         segment.file.sync();
-        reservation.committed = true;
-        segment.durableTo = Math.max(segment.durableTo, end.offset());
+        records.forEach(record -> record.region().committed = true);
+        segment.durableTo = durableTo;
     }
 
     /** Tries to erase the header of a commit that failed, so that no recovery finds it. */

@@ -24,6 +24,7 @@ final class WritableSegment {
     long allocatedTo;
 
     long preallocatedTo;
+    long zeroedTo;
 
     WritableSegment(LogPoint end, SegmentFile file) {
         this.number = end.segment();
@@ -43,6 +44,7 @@ final class WritableSegment {
             allocatedTo = Math.max(durableTo, last.endOffset());
         }
         preallocatedTo = allocatedTo;
+        zeroedTo = 0;
         file.truncate(writtenTo);
     }
 

@@ -1,6 +1,8 @@
 package io.cyxcloud.shardstore.engine.maintenance;
 
 import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
+import io.cyxcloud.shardstore.engine.api.DiskThreads;
+import io.cyxcloud.shardstore.engine.api.RequestPriority;
 import io.cyxcloud.shardstore.engine.api.SpacePressure;
 import io.cyxcloud.shardstore.engine.index.DamageSigns;
 import io.cyxcloud.shardstore.engine.index.SegmentUsage;
@@ -15,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs an engine's background maintenance on one thread: probing the disk, verifying suspect
+ * Runs an engine's background maintenance step by step: probing the disk, verifying suspect
  * segments, and rate-limited compaction and scrubbing. The thread is never interrupted, because
  * that would close the file channels it is reading.
  */
@@ -24,10 +26,13 @@ public final class DiskMaintenance {
     private static final double NANOS = 1e9;
 
     /**
-     * Scrubbing starts after this fraction of its period. It verifies whole records on credit, so
+     * Scrubbing starts after this fraction of its period. It takes whole steps on credit, so
      * it would otherwise hash the first shard on every disk while the process is still cold.
      */
     private static final int SCRUB_DELAY_DIVISOR = 1_000;
+
+    /** A hard disk takes several times as long to read this as to seek to it. */
+    private static final long SCRUB_STEP_BYTES = 4 << 20;
 
     private final long startedNanos = System.nanoTime();
     private final String name;
@@ -40,10 +45,12 @@ public final class DiskMaintenance {
     private final ConcurrentSkipListSet<Long> suspects = new ConcurrentSkipListSet<>();
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final DamageSigns damage;
+    private final RequestPriority priority;
     private final Thread thread;
     private volatile @Nullable String compactionError;
     // Bytes that may be scrubbed now; can be negative. Confined to the maintenance thread.
     private double scrubBudgetBytes;
+    private long compactingSinceNanos;
     private long probedNanos = System.nanoTime();
 
     /**
@@ -59,7 +66,9 @@ public final class DiskMaintenance {
             SegmentUsage usage,
             DiskMaintenanceConfig config,
             Supplier<SpacePressure> space,
+            RequestPriority priority,
             DamageSigns damage) {
+        this.priority = priority;
         this.damage = damage;
         this.name = name;
         this.probe = probe;
@@ -68,7 +77,7 @@ public final class DiskMaintenance {
         this.usage = usage;
         this.config = config;
         this.space = space;
-        this.thread = Thread.ofPlatform().name("upkeep-" + name).unstarted(this::run);
+        this.thread = Thread.ofVirtual().name("upkeep-" + name).unstarted(this::run);
     }
 
     public void start() {
@@ -97,24 +106,30 @@ public final class DiskMaintenance {
     }
 
     private void run() {
-        while (!awaitStop(config.pollInterval().toNanos())) {
-            try {
-                probe();
-                for (Long segment = suspects.pollFirst();
-                        segment != null;
-                        segment = suspects.pollFirst()) {
-                    scrubber.verifySegment(segment);
-                }
-                compact();
-                long corruptCount = scrubber.corruptCount();
-                scrub();
-                if (scrubber.corruptCount() > corruptCount) {
-                    damage.add();
-                }
-            } catch (IOException | RuntimeException e) {
-                damage.add(e);
-                LOG.warn("background maintenance of {} failed; will retry", name, e);
+        try {
+            while (!awaitStop(config.pollInterval().toNanos())) {
+                DiskThreads.run(this::step);
             }
+        } catch (InterruptedException e) {
+            LOG.error("background maintenance of {} was interrupted", name);
+        }
+    }
+
+    private void step() {
+        try {
+            probe();
+            for (Long next = suspects.pollFirst(); next != null; next = suspects.pollFirst()) {
+                scrubber.verifySegment(next);
+            }
+            compact();
+            long corruptCount = scrubber.corruptCount();
+            scrub();
+            if (scrubber.corruptCount() > corruptCount) {
+                damage.add();
+            }
+        } catch (IOException | RuntimeException e) {
+            damage.add(e);
+            LOG.warn("background maintenance of {} failed; will retry", name, e);
         }
     }
 
@@ -131,6 +146,7 @@ public final class DiskMaintenance {
             return;
         }
         try {
+            compactingSinceNanos = System.nanoTime();
             while (stopping.getCount() > 0
                     && compactor.step(space.get(), this::throttleCompaction)) {
                 // Continue with the next segment.
@@ -146,7 +162,12 @@ public final class DiskMaintenance {
     }
 
     private boolean throttleCompaction(long bytes) {
-        return !awaitStop((long) (bytes * NANOS / config.compactionBytesPerSecond()));
+        if (space.get() == SpacePressure.NONE) { // otherwise requests need the space more
+            priority.yieldAfterStep(compactingSinceNanos);
+        }
+        boolean isStopping = awaitStop((long) (bytes * NANOS / config.compactionBytesPerSecond()));
+        compactingSinceNanos = System.nanoTime();
+        return !isStopping;
     }
 
     private void scrub() throws IOException {
@@ -159,10 +180,11 @@ public final class DiskMaintenance {
                         (double) config.scrubBytesPerSecond(),
                         (double) usage.sizeBytes() / config.scrubPeriod().toSeconds());
         double seconds = config.pollInterval().toNanos() / NANOS;
-        scrubBudgetBytes =
-                Math.min(scrubBudgetBytes + bytesPerSecond * seconds, bytesPerSecond * seconds);
+        scrubBudgetBytes = Math.min(scrubBudgetBytes, 0) + bytesPerSecond * seconds;
         while (scrubBudgetBytes > 0 && stopping.getCount() > 0) {
-            long verified = scrubber.step((long) Math.ceil(scrubBudgetBytes));
+            long startNanos = System.nanoTime();
+            long verified = scrubber.step(SCRUB_STEP_BYTES);
+            priority.yieldAfterStep(startNanos);
             scrubBudgetBytes -= verified;
             if (verified == 0) {
                 return;

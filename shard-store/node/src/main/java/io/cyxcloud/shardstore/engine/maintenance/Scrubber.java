@@ -16,6 +16,7 @@ import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import java.io.IOException;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -104,12 +105,14 @@ public final class Scrubber {
      * Verifies every shard that the index locates in a segment. This scans the entire index, so use
      * it only for suspect segments.
      */
-    void verifySegment(long segment) {
+    public void verifySegment(long segment) {
+        Map<LogPoint, Runnable> inLogOrder = new TreeMap<>();
         index.forEach((shard, entry) -> {
             if (entry.position().segment() == segment) {
-                verify(shard, entry);
+                inLogOrder.put(entry.position(), () -> verify(shard, entry));
             }
         });
+        inLogOrder.values().forEach(Runnable::run);
     }
 
     private void move(LogPoint to) {

@@ -19,6 +19,7 @@ import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -77,7 +78,11 @@ public final class CommitLog implements AutoCloseable {
         this.onSuspectSegment = onSuspectSegment;
         this.writer =
                 new SegmentWriter(
-                        files, recovered.end(), config.segmentSizeBytesMax(), usage::setSizeBytes);
+                        files,
+                        recovered.end(),
+                        config.segmentSizeBytesMax(),
+                        config.batchBytesMax(),
+                        usage::setSizeBytes);
         this.end = recovered.end();
         // The owner of the callback is still being constructed.
         new DeletedPayloads(files, index, usage, _ -> {}).wipeAllPending();
@@ -110,14 +115,16 @@ public final class CommitLog implements AutoCloseable {
     public synchronized void commit(List<PendingRecord> records) {
         try {
             long reclaimingBytes = 0;
+            List<PendingRecord> streamed = new ArrayList<>();
             for (PendingRecord record : records) {
                 Reservation reservation = record.reservation();
                 if (reservation != null) {
-                    commitStreamed(record, reservation);
+                    addStreamed(streamed, record, reservation);
                 } else if (record.purpose() != PendingRecord.Purpose.PUT) {
                     reclaimingBytes += record.recordBytes();
                 }
             }
+            commitStreamed(streamed);
             if (reclaimingBytes > 0) {
                 files.ensureHeadroom(reclaimingBytes);
             }
@@ -325,38 +332,69 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    private void commitStreamed(PendingRecord record, Reservation reservation) throws IOException {
-        requireWritable();
-        ShardException failure = reservation.failure();
-        if (failure != null) {
-            record.fail(failure);
+    /** Completes a streamed record, or adds it to a group of different shards in one segment. */
+    private void addStreamed(
+            List<PendingRecord> group, PendingRecord record, Reservation reservation)
+            throws IOException {
+        if (reservation.failure() == null
+                && !group.stream().allMatch(other -> canShareSyncs(record, other))) {
+            commitStreamed(group);
+            group.clear();
+        }
+        if (hasFailed(record)) {
             return;
         }
         CommitBatch batch = newBatch();
-        if (!batch.needsWrite(record)) {
+        if (batch.needsWrite(record)) {
+            group.add(record);
+        } else {
             abort(reservation);
             append(batch);
+        }
+    }
+
+    private static boolean canShareSyncs(PendingRecord one, PendingRecord other) {
+        return one.region().position().segment() == other.region().position().segment()
+                && !one.header().shard().equals(other.header().shard());
+    }
+
+    /** Fails a streamed record if its reservation has failed. */
+    private boolean hasFailed(PendingRecord record) {
+        requireWritable();
+        ShardException failure = record.region().failure();
+        if (failure != null) {
+            record.fail(failure);
+        }
+        return failure != null;
+    }
+
+    private void commitStreamed(List<PendingRecord> group) throws IOException {
+        group.removeIf(this::hasFailed); // An abort since they were added may have hit an error.
+        if (group.isEmpty()) {
             return;
         }
-        batch.add(record, reservation.position());
-        LogPoint durable = writer.durableEnd(reservation.position().segment());
+        CommitBatch batch = newBatch();
+        group.forEach(record -> batch.add(record, record.region().position()));
+        LogPoint durable = writer.durableEnd(group.getFirst().region().position().segment());
         try {
-            writer.commit(reservation, record);
+            writer.commit(durable.segment(), group);
             apply(batch.fold);
         } catch (IOException e) {
-            writer.revoke(reservation);
-            record.fail(recoverFromWriteFailure(durable, e));
+            group.forEach(record -> writer.revoke(record.region()));
+            batch.fail(recoverFromWriteFailure(durable, e));
             return;
         } catch (ShardIndex.IndexException e) {
             if (DiskErrors.isFull(e)) {
-                writer.revoke(reservation);
+                group.forEach(record -> writer.revoke(record.region()));
                 writer.rewind(durable, diskFull(0));
             }
             throw e;
         }
-        release(reservation);
+        // The published position may pass the group only with its last record.
+        LogPoint before = end;
+        group.forEach(record -> release(record.region()));
         updateStatus();
-        acknowledge(record, end);
+        group.forEach(record -> acknowledge(record, record == group.getLast() ? end : before));
     }
 
     private void release(Reservation reservation) {

@@ -1,11 +1,13 @@
 package io.cyxcloud.shardstore.engine.write;
 
+import io.cyxcloud.shardstore.engine.api.DiskThreads;
 import io.cyxcloud.shardstore.engine.log.PendingRecord;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Implements group commit: one thread passes all queued work to the log. The queue fills during
@@ -14,34 +16,23 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class Committer {
     private final CommitLog log;
-    private final Thread thread;
+    private final ExecutorService thread;
     private final Object lock = new Object();
     // All guarded by the lock.
     private List<PendingPiece> pieces = new ArrayList<>();
     private List<PendingRecord> records = new ArrayList<>();
-    private boolean parked;
     private boolean closed;
 
     public Committer(String name, CommitLog log) {
         this.log = log;
-        this.thread = Thread.ofPlatform().name("committer-" + name).unstarted(this::run);
-    }
-
-    public void start() {
-        thread.start();
+        this.thread = DiskThreads.pool("committer-" + name, 1, 1);
     }
 
     /** Queues a record behind all queued pieces, or fails it if the committer is closed. */
     public void enqueue(PendingRecord record) {
         boolean accepted;
-        boolean wake;
         synchronized (lock) {
-            accepted = !closed && records.add(record);
-            wake = parked;
-            parked = false;
-        }
-        if (wake) {
-            LockSupport.unpark(thread);
+            accepted = scheduleStep() && records.add(record);
         }
         if (!accepted) {
             record.fail(shuttingDown());
@@ -50,17 +41,17 @@ public final class Committer {
 
     /** Queues a piece. Returns false if the committer is closed. Runs no callbacks. */
     boolean enqueue(PendingPiece piece) {
-        boolean accepted;
-        boolean wake;
         synchronized (lock) {
-            accepted = !closed && pieces.add(piece);
-            wake = parked;
-            parked = false;
+            return scheduleStep() && pieces.add(piece);
         }
-        if (wake) {
-            LockSupport.unpark(thread);
+    }
+
+    /** Returns false if closed. Work that is already queued has a step, which has not taken it. */
+    private boolean scheduleStep() {
+        if (!closed && pieces.isEmpty() && records.isEmpty()) {
+            thread.execute(this::step);
         }
-        return accepted;
+        return !closed;
     }
 
     static ShardException shuttingDown() {
@@ -72,40 +63,18 @@ public final class Committer {
         synchronized (lock) {
             closed = true;
         }
-        LockSupport.unpark(thread);
-        thread.join();
+        thread.shutdown();
+        var _ = thread.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
     }
 
-    private void run() {
-        boolean running = true;
-        while (running) {
-            running = step();
-        }
-    }
-
-    /** Does the queued work, or waits for some. Returns false when the committer has finished. */
-    private boolean step() {
+    private void step() {
         List<PendingPiece> takenPieces;
         List<PendingRecord> takenRecords;
-        boolean idle;
         synchronized (lock) {
             takenPieces = pieces;
             takenRecords = records;
-            idle = pieces.isEmpty() && records.isEmpty();
-            if (idle && closed) {
-                return false;
-            }
-            if (!idle) {
-                pieces = new ArrayList<>();
-                records = new ArrayList<>();
-            }
-            parked = idle;
-        }
-        if (idle) {
-            // A callback may have set the flag, which would close the next channel used.
-            var _ = Thread.interrupted();
-            LockSupport.park(this);
-            return true;
+            pieces = new ArrayList<>();
+            records = new ArrayList<>();
         }
         for (PendingPiece piece : takenPieces) {
             piece.writeTo(log);
@@ -113,6 +82,5 @@ public final class Committer {
         if (!takenRecords.isEmpty()) {
             log.commit(takenRecords);
         }
-        return true;
     }
 }
