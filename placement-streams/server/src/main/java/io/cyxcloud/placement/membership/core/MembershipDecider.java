@@ -242,11 +242,11 @@ public final class MembershipDecider {
         return slowReason.isEmpty() || isNeededForWrites(heartbeat.node()) ? "" : slowReason;
     }
 
-    /** Slow writes are better than none. */
+    /** With a bare quorum left, a pause of any other disk would fail writes. */
     private boolean isNeededForWrites(NodeId id) {
         return StandardClass.storableShards(
                         map, node -> node.health().acceptsShards() && !node.id().equals(id))
-                < StandardClass.of(map).scheme().writeQuorum();
+                <= StandardClass.of(map).scheme().writeQuorum();
     }
 
     private static boolean hasRegistrationChanged(NodeInfo known, Heartbeat heartbeat) {

@@ -110,13 +110,16 @@ class FailureDetectionTest {
     }
 
     @Test
-    void keepsASlowNodeThatWritesNeed() {
-        var _ = run(3_000);
-        IntStream.range(11, NODES).forEach(i -> selfReportedReasons.put(i, "disk failed"));
+    void keepsASlowNodeThatWritesNeedToSurviveAnotherLoss() {
         var _ = run(3_000);
         writeUs.put(3, 900_000L);
-        assertThat(run(20_000)).isEmpty();
-        assertThat(membership.map().healthyCount()).isEqualTo(11);
+        for (int healthyCount : new int[] {12, 11}) {
+            IntStream.range(healthyCount, NODES)
+                    .forEach(i -> selfReportedReasons.put(i, "disk failed"));
+            var _ = run(3_000);
+            assertThat(run(20_000)).isEmpty();
+            assertThat(membership.map().healthyCount()).isEqualTo(healthyCount);
+        }
     }
 
     @Test
