@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** A machine in this JVM with real disks and log replicas, and no other roles. */
@@ -53,7 +54,7 @@ record LogMachine(DiskSet disks, RosterStore roster, LogReplicas log) implements
         RosterStore roster = RosterStore.open(disks, run, identity, known);
         roster.listen(changed -> shared.accumulateAndGet(changed, Roster::merge));
         disks.activate(roster, _ -> {});
-        disks.watch(() -> {}, System::nanoTime);
+        disks.watch(() -> {}, () -> new DiskSet.LogUse(System.nanoTime(), Set.of()));
         return new LogMachine(
                 disks,
                 roster,

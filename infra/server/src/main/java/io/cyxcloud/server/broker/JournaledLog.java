@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.storage.internals.log.LocalLog;
@@ -36,13 +38,18 @@ import org.apache.kafka.storage.log.metrics.BrokerTopicStats;
 final class JournaledLog extends UnifiedLog {
     private record Append(long number, LogOffsetMetadata end) {}
 
-    private final LocalLog files;
+    private static final long EPOCH_POLL_NS = 100_000;
+private static final ScopedValue<List<CompletableFuture<?>>> EPOCH_WRITES = ScopedValue.newInstance();
+
+private final LocalLog files;
     private final Journal journal;
     private final Runnable onDurable;
     private final boolean isUnsynced = TopicDefinition.isUnsynced(topicPartition().topic());
 
     /** The last append that is known to be durable, and all later ones. It is its own lock. */
     private final List<Append> appends = new ArrayList<>();
+
+private volatile CompletableFuture<?> epochWrite = CompletableFuture.completedFuture(null);
 
     /**
      * Takes over the files of a log that no partition has used yet.
@@ -81,7 +88,26 @@ final class JournaledLog extends UnifiedLog {
         return (LocalLog) KafkaFields.read(UnifiedLog.class, "localLog", loaded);
     }
 
-    /** Kafka calls this under the log's lock after each append, and with true before it closes. */
+    /**
+ * Runs a change of leaders, and waits for its epoch files. Kafka would sync one after another, which adds seconds to a failover on hard disks (D463).
+ */
+static void withConcurrentEpochWrites(Runnable change) {
+List<CompletableFuture<?>> writes = new ArrayList<>();
+try { ScopedValue.where(EPOCH_WRITES, writes).run(change); } finally { writes.forEach(CompletableFuture::join); }
+}
+
+/** Kafka also calls this before each append, so no batch precedes the file with its epoch. */
+@Override
+public void assignEpochStartOffset(int epoch, long offset) {
+var _ = epochWrite.join();
+if (!EPOCH_WRITES.isBound() || latestEpoch().equals(Optional.of(epoch))) { super.assignEpochStartOffset(epoch, offset); return; }
+epochWrite = CompletableFuture.runAsync(() -> super.assignEpochStartOffset(epoch, offset), Thread.ofPlatform().daemon()::start);
+EPOCH_WRITES.get().add(epochWrite);
+// Kafka updates its cache before the file.
+while (!epochWrite.isDone() && !latestEpoch().equals(Optional.of(epoch))) { LockSupport.parkNanos(EPOCH_POLL_NS); }
+}
+
+/** Kafka calls this under the log's lock after each append, and with true before it closes. */
     @Override
     public void flush(boolean isClosing) {
         LogOffsetMetadata from = last().end;

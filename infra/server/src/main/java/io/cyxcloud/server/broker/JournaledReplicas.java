@@ -89,38 +89,8 @@ final class JournaledReplicas extends ReplicaManager {
         }
     }
 
-    /**
-     * Records the epochs of newly led partitions at the same time. Kafka would sync one file after
-     * another, which adds seconds to every start and failover on hard disks.
-     */
     @Override
-    public void applyDelta(TopicsDelta delta, MetadataImage image) {
-        Map<TopicPartition, Runnable> writes = new HashMap<>();
-        delta.localChanges(config().nodeId())
-                .electedLeaders()
-                .forEach((name, elected) -> {
-                    Option<Partition> found = onlinePartition(name);
-                    if (found.exists(
-                            one ->
-                                    !one.isLeader()
-                                            && one.log().isDefined()
-                                            && one.topicId().contains(elected.topicId()))) {
-                        UnifiedLog log = found.get().log().get();
-                        int epoch = elected.partition().leaderEpoch;
-                        writes.put(
-                                name, () -> log.assignEpochStartOffset(epoch, log.logEndOffset()));
-                    }
-                });
-        if (!writes.isEmpty()) {
-            // Nothing appends to these logs from here on, so Kafka finds its own entries.
-            var _ =
-                    replicaFetcherManager()
-                            .removeFetcherForPartitions(
-                                    CollectionConverters.asScala(writes.keySet()));
-            Parallel.forEach(List.copyOf(writes.values()), Runnable::run);
-        }
-        super.applyDelta(delta, image);
-    }
+public void applyDelta(TopicsDelta delta, MetadataImage image) { JournaledLog.withConcurrentEpochWrites(() -> super.applyDelta(delta, image)); }
 
     @Override
     public Option<Tuple2<Partition, Object>> getOrCreatePartition(

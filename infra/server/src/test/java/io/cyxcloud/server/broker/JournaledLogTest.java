@@ -1,6 +1,7 @@
 package io.cyxcloud.server.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.file.DurableFiles;
@@ -97,6 +98,18 @@ class JournaledLogTest {
     }
 
     @Test
+void aNewEpochIsVisibleAtOnceAndStoredBeforeItsFirstBatch() {
+JournaledLog.withConcurrentEpochWrites(() -> {
+log.assignEpochStartOffset(7, 1);
+other.assignEpochStartOffset(7, 1);
+assertThat(log.latestEpoch()).contains(7);
+assertThatCode(() -> log.appendAsLeader(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])), 7)).doesNotThrowAnyException();
+assertThat(directory.resolve("topic-0/leader-epoch-checkpoint")).content().endsWith("7 1\n");
+});
+assertThat(directory.resolve("topic-1/leader-epoch-checkpoint")).content().endsWith("7 1\n");
+}
+
+@Test
     void aFollowerSyncsBeforeItConfirmsOrCommits() throws IOException {
         append(log, 100);
         assertThatThrownBy(() -> log.appendAsFollower(MemoryRecords.EMPTY, 0))

@@ -135,9 +135,9 @@ final class DiskMonitor {
      * Probes the working disks and inspects the other directories.
      *
      * @param patience how long to wait for each, before its result is left to the next round
-     * @param writeMark changes when the cluster is written to
      */
-    void runRound(Duration patience, long writeMark) throws IOException, InterruptedException {
+    void runRound(Duration patience, DiskSet.LogUse log) throws IOException, InterruptedException {
+long writeMark = log.writeMark();
         boolean syncs =
                 round < WritePace.QUICK_SYNCS
                         || round
@@ -158,7 +158,7 @@ final class DiskMonitor {
             }
             failure.ifPresent(reason -> remove(bay, reason));
         }
-        filled().forEach(this::judgePace);
+        filled().forEach(bay -> judgePace(bay, log));
         applyReports();
         if (anyPace(WritePace::isOverdue)) {
             return;
@@ -200,7 +200,7 @@ final class DiskMonitor {
         return filled().stream().filter(other -> bay.metadataOnly() || !other.metadataOnly());
     }
 
-    private void judgePace(Bay bay) {
+    private void judgePace(Bay bay, DiskSet.LogUse log) {
         List<WritePace> others =
                 comparableTo(bay)
                         .filter(other -> !fileSystem(other).equals(fileSystem(bay)))
@@ -214,7 +214,7 @@ final class DiskMonitor {
         List<DiskEntry> all = machines.stream().flatMap(one -> one.memberDisks().stream()).toList();
         boolean isDispensable =
                 (machines.size() == 1 ? comparableTo(bay).count() : machines.size()) >= REDUNDANT_COUNT
-                        && all.stream().allMatch(disk -> disk.state().isWorking());
+                        && all.stream().allMatch(disk -> disk.state().isWorking()) && !log.indispensable().contains(bay.disk().orElseThrow().name());
         if (bay.pace().hangs(others, isSole ? SOLE_DISK_ROUNDS : HOST_STALL_ROUNDS)) {
             bay.stall();
             remove(bay, "it does not respond");

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.core.DiskEntry;
+import io.cyxcloud.server.machine.core.DiskName;
 import io.cyxcloud.server.machine.core.DiskState;
 import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.MachineIdentity;
@@ -27,6 +28,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -314,19 +316,25 @@ public final class DiskSet implements AutoCloseable {
     }
 
     /**
+ * How the log uses the disks.
+ *
+ * @param writeMark stays the same only while the log is idle, in which case probes rarely sync
+ * @param indispensable the disks without which it would stop, however slow they are
+ */
+public record LogUse(long writeMark, Set<DiskName> indispensable) {}
+
+/**
      * Starts to detect failed, returning and replaced disks.
      *
      * @param eachRound runs about once a second, on the thread that calls the listeners
-     * @param writeMark changes when the cluster is written to; an idle one's disks are rarely
-     *     synced
      */
-    public void watch(Runnable eachRound, LongSupplier writeMark) {
+    public void watch(Runnable eachRound, Supplier<LogUse> log) {
         isWatching = true;
         thread =
                 Thread.ofPlatform()
                         .daemon()
                         .name("disk-monitor")
-                        .start(() -> monitorUntilClosed(eachRound, writeMark));
+                        .start(() -> monitorUntilClosed(eachRound, log));
     }
 
     /** Returns the working disks by number; before activation, all that are not retired. */
@@ -394,7 +402,7 @@ public final class DiskSet implements AutoCloseable {
         return requireNonNull(monitor, "the disks are not activated");
     }
 
-    private void monitorUntilClosed(Runnable eachRound, LongSupplier writeMark) {
+    private void monitorUntilClosed(Runnable eachRound, Supplier<LogUse> log) {
         long nextRoundNs = System.nanoTime() + ROUND.toNanos();
         while (!closed) {
             try {
@@ -406,7 +414,7 @@ public final class DiskSet implements AutoCloseable {
                 if (System.nanoTime() - nextRoundNs >= 0) {
                     nextRoundNs = System.nanoTime() + ROUND.toNanos();
                     eachRound.run();
-                    monitor().runRound(PROBE_PATIENCE, writeMark.getAsLong());
+                    monitor().runRound(PROBE_PATIENCE, log.get());
                 } else {
                     monitor().applyReports();
                 }

@@ -14,6 +14,7 @@ import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.disk.DiskSet;
 import io.cyxcloud.server.machine.disk.RosterStore;
+import io.cyxcloud.server.machine.log.core.BrokerIds;
 import io.cyxcloud.server.machine.log.core.LogLayout;
 import io.cyxcloud.server.machine.log.core.LogState;
 import io.cyxcloud.server.machine.log.core.SlotPlanner;
@@ -34,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
@@ -197,15 +199,11 @@ public final class LogReplicas implements AutoCloseable {
                         .allMatch(log -> servers().allMatch(server -> log.isCaughtUp(server.id())));
     }
 
-    /**
-     * Returns a number that stays the same only while the log is known to be idle. Does not block.
-     */
-    public long syncMark() {
-        return servers()
-                .mapToLong(ReplicaServer::syncMark)
-                .reduce(Long::sum)
-                .orElseGet(System::nanoTime);
-    }
+    /** Returns what the disks' monitor must know of the log. Does not block. */
+public DiskSet.LogUse use() {
+Set<Integer> voters = latest.map(LogState::voters).filter(all -> all.size() < LogLayout.REPLICAS_MAX).orElse(Set.of());
+return new DiskSet.LogUse(servers().mapToLong(ReplicaServer::syncMark).reduce(Long::sum).orElseGet(System::nanoTime), voters.stream().map(BrokerIds::disk).collect(Collectors.toSet()));
+}
 
     /** Returns the disks whose replica is serving. Does not block. */
     public Set<Disk> servingDisks() {

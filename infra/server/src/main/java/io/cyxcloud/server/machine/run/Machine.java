@@ -172,7 +172,7 @@ public final class Machine implements AutoCloseable {
         stopOnNewLog();
         monitor.healthChecks().expect(RoleKind.GATEWAY.command());
         announce();
-        files.disks().watch(this::onRound, replicas::syncMark);
+        files.disks().watch(this::onRound, replicas::use);
         startup.await(replicas::pending);
         try (BrokerLink broker = new BrokerLink(shared.kafka(), startup)) {
             var _ = broker.createTopics();

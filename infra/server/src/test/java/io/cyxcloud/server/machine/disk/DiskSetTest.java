@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +51,7 @@ class DiskSetTest {
 
         void rounds(int count) throws Exception {
             for (int i = 0; i < count; i++) {
-                disks.monitor().runRound(PATIENCE, System.nanoTime());
+                disks.monitor().runRound(PATIENCE, new DiskSet.LogUse(System.nanoTime(), Set.of()));
             }
         }
     }

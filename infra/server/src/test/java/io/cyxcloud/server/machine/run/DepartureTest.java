@@ -11,6 +11,7 @@ import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.MachineState;
 import io.cyxcloud.server.machine.core.PortBlock;
 import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.disk.DiskSet;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
@@ -46,7 +48,7 @@ class DepartureTest implements Departure.Parts {
     @BeforeEach
     void start() {
         departure.attach(this);
-        files.disks().watch(() -> {});
+        files.disks().watch(() -> {}, () -> new DiskSet.LogUse(0, Set.of()));
     }
 
     @AfterEach
