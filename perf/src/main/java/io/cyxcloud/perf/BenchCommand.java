@@ -2,7 +2,6 @@ package io.cyxcloud.perf;
 
 import io.cyxcloud.perf.compare.BenchCompareCommand;
 import io.cyxcloud.perf.compare.BenchCopyCommand;
-import io.cyxcloud.perf.compare.BenchFootprintCommand;
 import io.cyxcloud.perf.compare.BenchRestartCommand;
 import io.cyxcloud.perf.disk.BenchStoreCommand;
 import io.cyxcloud.perf.fold.BenchFoldCommand;
@@ -28,7 +27,6 @@ import picocli.CommandLine.Command;
             BenchCompareCommand.class,
             BenchCopyCommand.class,
             BenchRestartCommand.class,
-            BenchFootprintCommand.class,
             BenchKernelsCommand.class,
             BenchTransportCommand.class,
             BenchStoreCommand.class,

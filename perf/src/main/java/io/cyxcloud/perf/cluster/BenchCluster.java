@@ -17,6 +17,7 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.machine.core.DiskName;
 import io.cyxcloud.server.machine.run.LocalServer;
 import io.cyxcloud.server.status.ClusterStatusReader;
 import io.cyxcloud.server.status.core.RedundancySummary;
@@ -116,7 +117,7 @@ public final class BenchCluster implements AutoCloseable {
 
     /** Returns the node on a disk of the first server. */
     public static NodeId node(int disk) {
-        return new NodeId("m1-d" + disk);
+        return new DiskName(1, disk).node();
     }
 
     public EventLog log() {
@@ -167,7 +168,7 @@ public final class BenchCluster implements AutoCloseable {
 
     /** Pulls a disk of the first server, and waits until its node is marked as failed. */
     public void pullDisk(int disk) throws IOException, InterruptedException {
-        BenchServer.pullDisk(directory, disk);
+        var _ = BenchServer.pullDisk(BenchServer.disk(directory, disk));
         await(() -> hasFailed(node(disk)));
     }
 

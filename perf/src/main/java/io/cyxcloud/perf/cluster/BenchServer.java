@@ -36,7 +36,8 @@ public record BenchServer(URI endpoint, AwsCredentials credentials, ServerProces
     /** The disks before this one hold the log, and the last one holds the state stores. */
     public static final int FIRST_PLAIN_DISK = 4;
 
-    private static final Pattern ENDPOINT = Pattern.compile("endpoint +(http://\\S+)");
+    private static final Pattern BANNER =
+            Pattern.compile("endpoint +(http://\\S+)(?s:.*?)credentials in (.+)");
 
     /**
      * Starts {@code cyxcloud server} of a checkout on loopback, with its {@linkplain #disk disks}
@@ -55,25 +56,18 @@ public record BenchServer(URI endpoint, AwsCredentials credentials, ServerProces
         for (int number = 1; number <= diskCount; number++) {
             command.add(Files.createDirectories(disk(directory, number)).toString());
         }
-        return launch(name, command, directory, disk(directory, 1).resolve("cluster/credentials"));
-    }
-
-    /** Does the same for a whole command line, to which it adds a free port. */
-    public static BenchServer launch(
-            String name, List<String> command, Path directory, Path credentials)
-            throws IOException, InterruptedException {
-        ProcessBuilder builder = isolated(new ArrayList<>(command), directory);
-        builder.command().add("--port=" + MachineOptions.freePort());
+        command.add("--port=" + MachineOptions.freePort());
+        ProcessBuilder builder = isolated(command, directory);
         ServerProcess process = new ServerProcess(name, builder, directory.resolve("output"));
         try {
             process.await(() -> process.output().contains("Ready in"));
-            Matcher endpoint = ENDPOINT.matcher(process.output());
-            if (!endpoint.find()) {
-                throw process.failure("did not print its endpoint");
+            Matcher banner = BANNER.matcher(process.output());
+            if (!banner.find()) {
+                throw process.failure("did not print its endpoint and credentials file");
             }
-            RootCredentials root = RootCredentials.read(credentials);
+            RootCredentials root = RootCredentials.read(Path.of(banner.group(2)));
             return new BenchServer(
-                    URI.create(endpoint.group(1)),
+                    URI.create(banner.group(1)),
                     AwsBasicCredentials.create(root.accessKey(), root.secret()),
                     process);
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -98,10 +92,12 @@ public record BenchServer(URI endpoint, AwsCredentials credentials, ServerProces
         return MachineOptions.disksIn(directory, number).getLast().toAbsolutePath();
     }
 
-    /** Takes a disk from a running server. A file in its place prevents a replacement. */
-    public static void pullDisk(Path directory, int number) throws IOException {
-        Files.move(disk(directory, number), directory.resolve("pulled-" + number));
-        Files.createFile(disk(directory, number));
+    /** Takes a disk from a running server, and returns its new path. */
+    public static Path pullDisk(Path disk) throws IOException {
+        Path away = Files.move(disk, disk.resolveSibling("pulled-" + disk.getFileName()));
+        // The server would format a new disk at a path that stays missing.
+        Files.createFile(disk);
+        return away;
     }
 
     /** Deletes the state stores of a stopped server, and throws if its last disk has none. */

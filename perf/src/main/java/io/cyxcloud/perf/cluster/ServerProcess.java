@@ -25,7 +25,7 @@ public final class ServerProcess implements AutoCloseable {
 
     /** A condition that is polled during startup. */
     public interface Readiness {
-        boolean isReady() throws IOException;
+        boolean isReady() throws IOException, InterruptedException;
     }
 
     private final String name;
@@ -40,6 +40,17 @@ public final class ServerProcess implements AutoCloseable {
         this.name = name;
         this.output = output;
         this.process = command.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+    }
+
+    /** Runs a command to its end and returns its output. Throws unless its exit code is 0. */
+    public static String run(String name, ProcessBuilder command, Path output)
+            throws IOException, InterruptedException {
+        try (var running = new ServerProcess(name, command, output)) {
+            if (running.awaitExit() != 0) {
+                throw running.failure("failed");
+            }
+            return running.output();
+        }
     }
 
     /** Runs a short command and returns its first line, or empty if it fails. */
@@ -88,9 +99,8 @@ public final class ServerProcess implements AutoCloseable {
         return seconds;
     }
 
-    /** Returns the resident memory of the process tree. */
-    public long residentBytes() {
-        return ProcessTable.read().residentBytesOf(List.of(process.pid()));
+    public long pid() {
+        return process.pid();
     }
 
     /** Stops the server with SIGTERM, and then kills what is left of its descendants. */
@@ -114,7 +124,8 @@ public final class ServerProcess implements AutoCloseable {
         return new IOException(name + " " + what + ". Its output ends with:\n" + end);
     }
 
-    private void requireAlive() throws IOException {
+    /** Throws if the server has exited. */
+    public void requireAlive() throws IOException {
         if (!process.isAlive()) {
             throw failure("exited with code " + process.exitValue());
         }

@@ -1,5 +1,6 @@
 package io.cyxcloud.perf.compare;
 
+import io.cyxcloud.perf.cluster.ServerProcess;
 import io.cyxcloud.perf.measure.ProcessTable;
 import io.cyxcloud.perf.measure.Processor;
 import java.io.IOException;
@@ -9,7 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,17 +24,19 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
-        description = "Compare CyxCloud with an installed MinIO or with another checkout.",
+        description = "Compare CyxCloud with an installed MinIO or Garage, or with another checkout.",
         footer = {
             "Starts both servers in temporary directories and loads them in alternating turns. The"
-                    + " default run takes about 8 minutes and up to 50 GB of disk space.",
+                    + " default run takes about 10 minutes and up to 50 GB of disk space.",
             "Exit code: 0 on success, even if a target is missed; 1 if a server or a request"
                     + " failed; 2 for invalid options."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchCompareCommand implements Callable<Integer> {
-    private static final int WARMUP_SECONDS_MAX = 60;
-    private static final int MINIO_DISK_COUNT = 4;
+    private static final String IDLE = "idle";
+    private static final String RESTART = "restart";
+    private static final int TARGET_DISK_COUNT = 4;
+    private static final int TARGET_FLUSH_MS = 8;
 
     @Spec CommandSpec spec;
 
@@ -44,11 +47,15 @@ public final class BenchCompareCommand implements Callable<Integer> {
     @Nullable Path minio;
 
     @Option(
+            names = "--garage",
+            paramLabel = "FILE",
+            description = "Compare with this Garage 2 program instead of MinIO. Needs --disks 1.")
+    @Nullable Path garage;
+
+    @Option(
             names = "--baseline",
             paramLabel = "DIR",
-            description =
-                    "Compare with this CyxCloud checkout instead of MinIO: cold start, 1 GiB"
-                            + " streams, ranges, 256 requests in flight, TCP and failed disks.")
+            description = "Compare with this CyxCloud checkout instead of MinIO.")
     @Nullable Path baseline;
 
     @Option(
@@ -63,16 +70,35 @@ public final class BenchCompareCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             description =
-                    "Workloads to run, such as put-16mib,get-4kib. An unknown name lists them."
-                            + " Default: all that have a target for the other server.")
+                    "What to measure: requests with their size and clients, such as put-64kib-x1 or"
+                            + " get-16mib-x8, and sync, in the given order; then idle and restart."
+                            + " Default: a set that includes everything with a target.")
     List<String> workloadNames = new ArrayList<>();
+
+    @Option(
+            names = "--sync",
+            paramLabel = "DIR",
+            description = "Add the workload sync: 'aws s3 sync' of this tree. Needs aws on the PATH.")
+    @Nullable Path tree;
+
+    @Option(
+            names = "--machines",
+            paramLabel = "N",
+            description = "Servers in each cluster, all on this host: 1 or 3. Default: 1.")
+    int machineCount = 1;
 
     @Option(
             names = "--disks",
             paramLabel = "N",
+            description = "Disks of each server. The targets apply to the default: 4.")
+    int diskCount = TARGET_DISK_COUNT;
+
+    @Option(
+            names = "--metadata-dir",
+            paramLabel = "DIR",
             description =
-                    "Disks of each server. The targets apply to the default: 4, or 14 with --baseline.")
-    @Nullable Integer diskCount;
+                    "Give CyxCloud a temporary metadata directory below this one. May be repeated.")
+    List<Path> metadataParents = new ArrayList<>();
 
     @Option(
             names = "--flush-ms",
@@ -99,17 +125,17 @@ public final class BenchCompareCommand implements Callable<Integer> {
 
     @Option(
             names = "--warmup-seconds",
-            defaultValue = "60",
+            defaultValue = "120",
             paramLabel = "N",
-            description = "Warm-up of each server, at most 60. Default: ${DEFAULT-VALUE}.")
+            description = "Warm-up; MinIO and Garage get a third of it. Default: ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Option(
             names = "--settle-seconds",
-            defaultValue = "75",
+            defaultValue = "90",
             paramLabel = "N",
             description =
-                    "Time to wait for deferred work, such as packing, after the last PUTs. Default: ${DEFAULT-VALUE}.")
+                    "Time from the load to the idle measurement, which takes a third as long. Default: ${DEFAULT-VALUE}.")
     int settleSeconds;
 
     @Option(
@@ -139,19 +165,24 @@ public final class BenchCompareCommand implements Callable<Integer> {
     private final long startNs = System.nanoTime();
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         ComparePlan plan = plan();
         Product subject = Checkout.ofOption(spec, "CyxCloud", "--checkout", checkout);
         Product peer = peer();
-        if (!Files.isDirectory(directory)) {
-            throw usageError("--directory: " + directory + " is not a directory");
-        }
-        if (!ProcessTable.isSupported()) {
-            throw usageError("measuring CPU time needs Linux's /proc");
+        requireDirectory("--directory", directory);
+        require(ProcessTable.isSupported(), "measuring CPU time needs Linux's /proc");
+        if (tree != null) {
+            requireDirectory("--sync", tree);
+            require(
+                    ServerProcess.firstLineOf("aws", "--version").isPresent(),
+                    "--sync needs the AWS CLI: aws is not on the PATH");
         }
         Files.createDirectories(output);
         try (var _ = new StopSignal()) {
             return compare(plan, subject, peer);
+        } catch (IOException e) {
+            progress("failed: " + e.getMessage());
+            return 1;
         } catch (InterruptedException e) {
             progress("interrupted; the servers and their data have been removed");
             return 1;
@@ -163,25 +194,13 @@ public final class BenchCompareCommand implements Callable<Integer> {
         List<String> conditions = conditions(plan, subject, peer);
         conditions.forEach(this::progress);
         ComparisonRun run = new ComparisonRun(plan, directory.toAbsolutePath(), this::progress);
-        List<Comparison> comparisons = new ArrayList<>();
-        boolean complete = true;
-        for (Layout layout : Layout.values()) {
-            try {
-                comparisons.addAll(run.run(subject, peer, layout));
-            } catch (IOException e) {
-                // The results of the other layout are still valid.
-                progress("failed: " + e.getMessage());
-                complete = false;
-            }
-        }
-        if (!comparisons.isEmpty()) {
-            write(new CompareReport(conditions, comparisons));
-        }
+        CompareReport report = run.run(subject, peer, conditions);
+        write(report);
         boolean errorFree =
-                comparisons.stream()
+                report.comparisons().stream()
                         .flatMap(row -> row.both().stream())
                         .allMatch(series -> series.errors().isEmpty());
-        return complete && errorFree ? 0 : 1;
+        return errorFree ? 0 : 1;
     }
 
     private List<String> conditions(ComparePlan plan, Product subject, Product peer)
@@ -194,10 +213,13 @@ public final class BenchCompareCommand implements Callable<Integer> {
                                 Processor.name(),
                                 Runtime.getRuntime().availableProcessors(),
                                 Files.getFileStore(directory).type()),
-                "Disks per server: " + plan.disks(),
-                "Plan: %d s of warm-up per server, %d rounds of %d s per workload"
+                "Disks: " + plan.disks(),
+                "Plan: %d s of warm-up, %d rounds of %d s per workload, %d s for deferred work"
                         .formatted(
-                                plan.warmup().toSeconds(), plan.rounds(), plan.turn().toSeconds()));
+                                warmupSeconds,
+                                rounds,
+                                seconds,
+                                plan.idleAfter().orElse(Duration.ZERO).toSeconds()));
     }
 
     private void write(CompareReport report) throws IOException {
@@ -210,68 +232,101 @@ public final class BenchCompareCommand implements Callable<Integer> {
         progress("wrote compare.md, compare.json and compare.svg to " + output);
     }
 
-    private ComparePlan plan() {
+    ComparePlan plan() {
         requireInRange("--rounds", rounds, 1, 100);
         requireInRange("--seconds", seconds, 1, 3_600);
-        requireInRange("--warmup-seconds", warmupSeconds, 0, WARMUP_SECONDS_MAX);
-        requireInRange("--settle-seconds", settleSeconds, 0, 3_600);
+        requireInRange("--warmup-seconds", warmupSeconds, 0, 3_600);
+        requireInRange("--settle-seconds", settleSeconds, 1, 3_600);
         requireInRange("--objects", objectCount, 1, 100_000);
         requireInRange("--flush-ms", flushMs, 0, 100);
-        int usualCount = baseline == null ? MINIO_DISK_COUNT : Disks.WIDE.count();
-        Disks disks = new Disks(Objects.requireNonNullElse(diskCount, usualCount), flushMs);
-        requireInRange("--disks", disks.count(), 1, Disks.WIDE.count());
-        List<Workload> workloads = new ArrayList<>();
-        for (Workload workload : workloads()) {
-            if (workload.disksDown() > 0 && !disks.equals(Disks.WIDE)) {
-                throw usageError(
-                        workload.name() + " needs 14 plain directories: choose other --workloads");
-            }
-            workloads.add(disks.count() == usualCount ? workload : workload.withoutTarget());
-        }
+        requireInRange("--disks", diskCount, 1, Disks.WIDE.count());
+        require(machineCount == 1 || machineCount == 3, "--machines: expected 1 or 3");
+        metadataParents.forEach(parent -> requireDirectory("--metadata-dir", parent));
+        List<Path> parents = metadataParents.stream().map(Path::toAbsolutePath).toList();
+        List<String> names = workloadNames.isEmpty() ? defaultNames() : workloadNames;
+        List<Workload> workloads =
+                names.stream()
+                        .filter(name -> !name.equals(IDLE) && !name.equals(RESTART))
+                        .map(this::workload)
+                        .toList();
+        require(!workloads.isEmpty(), "--workloads: add a load, such as put-4kib-x8");
+        require(machineCount == 1 || !names.contains(RESTART), "restart needs --machines 1");
+        require(
+                names.contains(Workload.SYNC.name()) == (tree != null),
+                "--sync and the workload sync need each other");
         return new ComparePlan(
                 workloads,
-                disks,
+                new Disks(machineCount, diskCount, flushMs, parents),
                 rounds,
                 Duration.ofSeconds(seconds),
                 Duration.ofSeconds(warmupSeconds),
-                Duration.ofSeconds(settleSeconds),
+                Optional.of(Duration.ofSeconds(settleSeconds)).filter(_ -> names.contains(IDLE)),
+                names.contains(RESTART),
+                Optional.ofNullable(tree).map(Path::toAbsolutePath),
+                hasTargets() && flushMs > 0 && parents.isEmpty(),
                 objectCount);
     }
 
-    private List<Workload> workloads() {
-        List<Workload> againstMinio =
-                flushMs == 0 ? Workload.AGAINST_MINIO : Workload.ON_SLOW_DISKS;
-        List<Workload> targeted = baseline == null ? againstMinio : Workload.AGAINST_BASELINE;
-        if (workloadNames.isEmpty()) {
-            return targeted;
+    private List<Workload> defaults() {
+        return flushMs == 0 ? Workload.ON_FAST_DISKS : Workload.ON_SLOW_DISKS;
+    }
+
+    private List<String> defaultNames() {
+        List<String> names = new ArrayList<>(defaults().stream().map(Workload::name).toList());
+        if (tree != null) {
+            names.add(Workload.SYNC.name());
         }
-        List<Workload> available =
-                Stream.of(Workload.AGAINST_BASELINE, Workload.ON_SLOW_DISKS, Workload.AGAINST_MINIO)
-                        .flatMap(List::stream)
-                        .filter(workload -> baseline != null || workload.layout() == Layout.DIRECT)
-                        .map(workload ->
-                                targeted.contains(workload) ? workload : workload.withoutTarget())
-                        .toList();
-        List<String> names = available.stream().map(Workload::name).toList();
-        for (String name : workloadNames) {
-            if (!names.contains(name)) {
-                throw usageError(
-                        "--workloads: '" + name + "' is not one of " + String.join(", ", names));
-            }
+        names.addAll(machineCount == 1 ? List.of(IDLE, RESTART) : List.of(IDLE));
+        return names;
+    }
+
+    private boolean hasTargets() {
+        return baseline == null
+                && machineCount == 1
+                && diskCount == TARGET_DISK_COUNT
+                && (flushMs == 0 || flushMs == TARGET_FLUSH_MS);
+    }
+
+    private Workload workload(String name) {
+        if (name.equals(Workload.SYNC.name())) {
+            return hasTargets() && flushMs > 0
+                    ? Workload.SYNC.expect(Workload.Metric.TIME, metadataParents.isEmpty() ? 1.5 : 1)
+                    : Workload.SYNC;
         }
-        return available.stream()
-                .filter(workload -> workloadNames.contains(workload.name()))
-                .toList();
+        String expected = "expected sync, idle, restart or a name such as put-64kib-x8";
+        return defaults().stream()
+                .filter(one -> one.name().equals(name))
+                .map(one -> hasTargets() && metadataParents.isEmpty() ? one : one.withoutTarget())
+                .findFirst()
+                .or(() -> Workload.parse(name))
+                .orElseThrow(() -> usageError("--workloads " + name + ": " + expected));
     }
 
     private Product peer() {
-        if (baseline != null) {
-            if (minio != null) {
-                throw usageError("--minio and --baseline are mutually exclusive");
-            }
-            return Checkout.ofOption(spec, "baseline", "--baseline", baseline);
+        var given = spec.commandLine().getParseResult();
+        require(
+                Stream.of("--minio", "--garage", "--baseline").filter(given::hasMatchedOption).count() <= 1,
+                "--minio, --garage and --baseline are mutually exclusive");
+        if (garage != null) {
+            require(diskCount == 1 && machineCount == 1, "--garage needs --disks 1 on one machine");
+            require(
+                    Files.isRegularFile(garage) && Files.isExecutable(garage),
+                    "--garage: " + garage + " is not a program");
+            return new Garage(garage.toAbsolutePath());
         }
-        return Minio.ofOption(spec, minio);
+        return baseline == null
+                ? Minio.ofOption(spec, minio)
+                : Checkout.ofOption(spec, "baseline", "--baseline", baseline);
+    }
+
+    private void requireDirectory(String option, Path path) {
+        require(Files.isDirectory(path), option + ": " + path + " is not a directory");
+    }
+
+    private void require(boolean condition, String message) {
+        if (!condition) {
+            throw usageError(message);
+        }
     }
 
     private void requireInRange(String option, int value, int min, int max) {

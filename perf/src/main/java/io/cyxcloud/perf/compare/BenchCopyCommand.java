@@ -72,8 +72,7 @@ public final class BenchCopyCommand implements Callable<Integer> {
 
     private CopyTimes measure(Product product) throws IOException, InterruptedException {
         progress(product.name() + ": " + product.description());
-        try (Contender server =
-                Contender.start(product, Layout.DIRECT, Disks.WIDE, directory.toAbsolutePath())) {
+        try (Contender server = new Contender(product, Disks.WIDE, directory.toAbsolutePath())) {
             Payload small = new Payload(1 << 20, 1);
             var _ = server.copyMs(small, WARM_UP_COPIES);
             var _ = server.copyMs(new Payload(2 << 20, 1), WARM_UP_COPIES);

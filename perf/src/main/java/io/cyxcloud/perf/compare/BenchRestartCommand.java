@@ -6,7 +6,6 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -44,13 +43,6 @@ public final class BenchRestartCommand implements Callable<Integer> {
     int rounds;
 
     @Option(
-            names = "--baseline",
-            paramLabel = "DIR",
-            description =
-                    "Compare recovery with the time that this checkout takes to restore its metadata.")
-    @Nullable Path baseline;
-
-    @Option(
             names = "--directory",
             defaultValue = "${sys:java.io.tmpdir}",
             paramLabel = "DIR",
@@ -66,19 +58,10 @@ public final class BenchRestartCommand implements Callable<Integer> {
         require(objectCount >= 10_000, "--objects " + objectCount + ": expected 10000 or more");
         require(rounds >= 1 && rounds <= 100, "--rounds " + rounds + ": expected 1 to 100");
         require(Files.isDirectory(directory), "--directory: " + directory + " is not a directory");
-        Checkout subject = Checkout.OWN;
-        Checkout peer =
-                baseline == null
-                        ? null
-                        : Checkout.ofOption(spec, "baseline", "--baseline", baseline);
         try (var _ = new StopSignal()) {
-            RestartTimes times = measure(subject);
+            RestartTimes times = measure(Checkout.OWN);
             PrintWriter out = spec.commandLine().getOut();
-            Double restore =
-                    peer == null
-                            ? null
-                            : peer.restoreSeconds(objectCount, directory, this::progress);
-            out.print(times.report(objectCount, restore));
+            out.print(times.report(objectCount));
             out.flush();
             return 0;
         } catch (IOException e) {

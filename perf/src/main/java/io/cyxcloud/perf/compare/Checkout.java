@@ -1,5 +1,6 @@
 package io.cyxcloud.perf.compare;
 
+import io.cyxcloud.perf.cluster.BenchCluster;
 import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.perf.cluster.ServerProcess;
 import java.io.IOException;
@@ -7,9 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
@@ -20,8 +18,6 @@ import picocli.CommandLine.ParameterException;
  */
 record Checkout(String name, Path home) implements Product {
     static final Checkout OWN = new Checkout("CyxCloud", BenchServer.HOME);
-
-    private static final Pattern RESTORED = Pattern.compile("restore +\\d+ +rows, ([\\d.,]+) s");
 
     /**
      * Returns the checkout that a command-line option names.
@@ -48,11 +44,41 @@ record Checkout(String name, Path home) implements Product {
     }
 
     @Override
-    public BenchServer start(Layout layout, int diskCount, Path directory)
+    public void start(Disks disks, Path directory, List<BenchServer> started)
             throws IOException, InterruptedException {
-        List<String> options =
-                layout == Layout.TCP ? List.of("--set=net.transport=tcp") : List.of();
-        return BenchServer.start(name, home, directory, diskCount, options);
+        Path first = disks.machinesIn(directory).getFirst();
+        for (Path machine : disks.machinesIn(directory)) {
+            List<String> options = new ArrayList<>();
+            for (Path parent : disks.metadataOf(directory)) {
+                Path own = Files.createDirectories(parent.resolve(machine.getFileName()));
+                options.add("--metadata-dir=" + own);
+            }
+            if (!machine.equals(first)) {
+                run(first, "join-token", "--to=" + machine.resolve("token"));
+                options.add("--join=@" + machine.resolve("token"));
+            }
+            started.add(BenchServer.start(name, home, machine, disks.count(), options));
+        }
+        if (started.size() > 1) {
+            started.getFirst().process().await(() -> survivesMachineLoss(first));
+        }
+    }
+
+    /** The log's replicas move to new machines after those are ready. */
+    private boolean survivesMachineLoss(Path machine) throws IOException, InterruptedException {
+        ProcessBuilder command = command(machine, "status", "--json");
+        try (var status = new ServerProcess(name, command, machine.resolve("command"))) {
+            return status.awaitExit() == 0 && status.output().contains("\"hostLoss\":\"survived\"");
+        }
+    }
+
+    /** Waits for the writers of class archives, which may outlive the server that started them. */
+    @Override
+    public void awaitInstalled() throws IOException, InterruptedException {
+        String writer = home.resolve(BenchServer.LAUNCHER).toRealPath() + " --archive";
+        BenchCluster.await(() ->
+                ProcessHandle.allProcesses()
+                        .noneMatch(one -> one.info().commandLine().orElse("").contains(writer)));
     }
 
     /** Starts a server with default settings, and returns once it is ready. */
@@ -60,59 +86,16 @@ record Checkout(String name, Path home) implements Product {
         return BenchServer.start(name, home, directory, diskCount, List.of());
     }
 
-    String launcher() {
-        return home.resolve(BenchServer.LAUNCHER).toString();
+    /** Runs a command on the server in a directory, and throws if it fails. */
+    void run(Path machine, String... arguments) throws IOException, InterruptedException {
+        String title = name + " " + String.join(" ", arguments);
+        var _ = ServerProcess.run(title, command(machine, arguments), machine.resolve("command"));
     }
 
-    @Override
-    public void pullDisks(Path directory, int count) throws IOException {
-        for (int i = 0; i < count; i++) {
-            BenchServer.pullDisk(directory, BenchServer.FIRST_PLAIN_DISK + i);
-        }
-    }
-
-    /**
-     * Runs this checkout's metadata benchmark, which writes its own log format, and returns the
-     * seconds that a metadata instance without local state takes to answer a query.
-     */
-    double restoreSeconds(long objectCount, Path parent, Consumer<String> progress)
-            throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(launcher(), "bench", "metadata"));
-        command.addAll(List.of("--restore", "--keys=" + objectCount, "--loads=LOOK_UPS"));
-        command.addAll(List.of("--lookups=1", "--rounds=1", "--seconds=1", "--warmup-seconds=1"));
-        command.add("--nice=0"); // By default it raises its priority, and our run does not.
-        Path output = Files.createTempFile(parent.toAbsolutePath(), "cyxcloud-restore", ".log");
-        progress.accept(name + ": writing and restoring the keys; its output is in " + output);
-        try (ServerProcess process =
-                new ServerProcess(name, BenchServer.isolated(command, parent), output)) {
-            var _ = process.awaitExit();
-            Matcher restored = RESTORED.matcher(process.output());
-            if (!restored.find()) {
-                throw process.failure("did not report a restore");
-            }
-            return Double.parseDouble(restored.group(1).replace(',', '.'));
-        } finally {
-            Files.delete(output);
-        }
-    }
-
-    /** Has a running server write a checkpoint, and waits for it. */
-    void checkpoint(Path directory) throws IOException, InterruptedException {
-        List<String> command =
-                List.of(
-                        launcher(),
-                        "log",
-                        "checkpoint",
-                        "--data",
-                        BenchServer.disk(directory, 1).toString());
-        try (ServerProcess process =
-                new ServerProcess(
-                        name,
-                        BenchServer.isolated(command, directory),
-                        directory.resolve("checkpoint"))) {
-            if (process.awaitExit() != 0) {
-                throw process.failure("did not write a checkpoint");
-            }
-        }
+    private ProcessBuilder command(Path machine, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(arguments));
+        command.addFirst(home.resolve(BenchServer.LAUNCHER).toString());
+        command.add("--data=" + BenchServer.disk(machine, 1));
+        return BenchServer.isolated(command, machine);
     }
 }

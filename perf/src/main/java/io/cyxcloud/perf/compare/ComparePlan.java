@@ -1,7 +1,9 @@
 package io.cyxcloud.perf.compare;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The parameters of a comparison.
@@ -9,8 +11,10 @@ import java.util.List;
  * @param workloads in running order
  * @param rounds the number of turns of each server in each workload
  * @param turn the time during which a turn starts requests
- * @param warmup the unmeasured load on each server, including the storing of objects to read
- * @param settle the time to wait for deferred work if the last workload writes
+ * @param warmup the unmeasured load on CyxCloud, including the storing of objects to read
+ * @param idleAfter the time from the load to the idle measurement; empty to skip both
+ * @param tree the directory that {@link Workload#SYNC} uploads
+ * @param hasFigureTargets whether the targets of the {@link Figure}s apply to this setup
  * @param objectCountMax the number of objects that GETs read, if they fit in 256 MiB
  */
 record ComparePlan(
@@ -19,16 +23,15 @@ record ComparePlan(
         int rounds,
         Duration turn,
         Duration warmup,
-        Duration settle,
+        Optional<Duration> idleAfter,
+        boolean restarts,
+        Optional<Path> tree,
+        boolean hasFigureTargets,
         int objectCountMax) {
     private static final long READ_SET_BYTES_MAX = 256L << 20;
 
     ComparePlan {
         workloads = List.copyOf(workloads);
-    }
-
-    List<Workload> workloadsIn(Layout layout) {
-        return workloads.stream().filter(workload -> workload.layout() == layout).toList();
     }
 
     /** Returns the number of objects that a GET workload reads. */

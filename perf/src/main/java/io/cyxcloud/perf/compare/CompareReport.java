@@ -21,7 +21,7 @@ import java.util.Set;
  * @param conditions one line each on the servers, the machine and the plan
  * @param comparisons at least one
  */
-record CompareReport(List<String> conditions, List<Comparison> comparisons) {
+record CompareReport(List<String> conditions, List<Comparison> comparisons, List<Figure> figures) {
     /** The CPU time of requests of this size or more is shown per GiB. */
     private static final int LARGE_REQUEST_BYTES = 16 << 20;
 
@@ -58,10 +58,13 @@ record CompareReport(List<String> conditions, List<Comparison> comparisons) {
         conditions.forEach(line -> text.append("- ").append(line).append('\n'));
         text.append("\nMedians over the rounds. Server CPU is per request or per GiB and includes");
         text.append(" deferred work.\nFlushes and bytes are per request, as the devices count");
-        text.append(" them during a turn, for all processes.\n\n").append(table(figures()));
+        text.append(" them during a turn, for all processes.\n\n").append(table(medians()));
         text.append("\nRatios ").append(title()).append(": median (minimum to maximum).");
         text.append(" Lower is better, except for throughput.\n\n").append(table(ratios()));
         text.append('\n');
+        if (!figures.isEmpty()) {
+            text.append(table(figureRows())).append('\n');
+        }
         notes().forEach(line -> text.append("- ").append(line).append('\n'));
         return text.toString();
     }
@@ -69,12 +72,13 @@ record CompareReport(List<String> conditions, List<Comparison> comparisons) {
     String json() throws JsonProcessingException {
         ObjectNode root = Json.MAPPER.createObjectNode();
         conditions.forEach(root.putArray("conditions")::add);
+        root.putPOJO("figures", figures);
         ArrayNode workloads = root.putArray("workloads");
         for (Comparison comparison : comparisons) {
             Workload workload = comparison.workload();
             ObjectNode node = workloads.addObject();
             node.put("name", workload.name());
-            node.put("requestBytes", workload.requestBytes());
+            node.put("objectBytes", workload.objectBytes());
             node.put("concurrency", workload.concurrency());
             node.put("metric", workload.metric().name().toLowerCase(Locale.ROOT));
             workload.target().ifPresent(target -> node.put("target", target));
@@ -87,14 +91,13 @@ record CompareReport(List<String> conditions, List<Comparison> comparisons) {
         return Json.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
     }
 
-    private List<List<String>> figures() {
+    private List<List<String>> medians() {
         List<List<String>> rows = new ArrayList<>();
         rows.add(
                 List.of(
                         "workload",
                         "server",
                         "requests/s",
-                        "MB/s",
                         "p50 ms",
                         "p99 ms",
                         "server CPU",
@@ -105,14 +108,12 @@ record CompareReport(List<String> conditions, List<Comparison> comparisons) {
         for (Comparison comparison : comparisons) {
             Workload workload = comparison.workload();
             for (Series series : comparison.both()) {
-                double perSecond = series.median(series::perSecond);
                 double cpuSeconds = series.median(series::cpuSeconds);
                 rows.add(
                         List.of(
                                 workload.name(),
                                 series.server(),
-                                number(perSecond),
-                                number(perSecond * workload.requestBytes() / 1e6),
+                                number(series.median(series::perSecond)),
                                 number(series.median(round -> series.burst(round).p50Ms())),
                                 number(series.median(round -> series.burst(round).p99Ms())),
                                 cpu(workload, cpuSeconds),
@@ -137,13 +138,27 @@ record CompareReport(List<String> conditions, List<Comparison> comparisons) {
                             workload.metric().label(),
                             range(comparison.ratio()),
                             number(workload.target().orElse(Double.NaN)),
-                            switch (comparison.verdict()) {
-                                case MET -> "met";
-                                case MISSED -> "missed";
-                                case NO_TARGET -> "-";
-                            }));
+                            result(comparison.verdict())));
         }
         return rows;
+    }
+
+    private List<List<String>> figureRows() {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("figure", title(), "target", "result"));
+        for (Figure figure : figures) {
+            String both = number(figure.subject()) + " / " + number(figure.peer());
+            rows.add(List.of(figure.name(), both, number(figure.target()), result(figure.verdict())));
+        }
+        return rows;
+    }
+
+    private static String result(Comparison.Verdict verdict) {
+        return switch (verdict) {
+            case MET -> "met";
+            case MISSED -> "missed";
+            case NO_TARGET -> "-";
+        };
     }
 
     private Set<String> notes() {
@@ -151,19 +166,11 @@ record CompareReport(List<String> conditions, List<Comparison> comparisons) {
         for (Comparison comparison : comparisons) {
             Workload workload = comparison.workload();
             for (Series series : comparison.both()) {
-                String layout = workload.layout() == Layout.TCP ? " over TCP" : "";
-                if (series.idleCores() > 0) {
+                if (workload.verb() == Workload.Verb.SYNC) {
+                    String seconds = number(series.median(round -> series.burst(round).seconds()));
                     notes.add(
-                            "Idle, %s%s uses %s of a core."
-                                    .formatted(
-                                            series.server(), layout, percent(series.idleCores())));
-                }
-                if (!series.firstMs().isEmpty()) {
-                    List<String> values =
-                            series.firstMs().stream().map(CompareReport::number).toList();
-                    notes.add(
-                            "The first request after a start of %s took %s ms."
-                                    .formatted(series.server(), String.join(", ", values)));
+                            "The sync of %d files to %s took %s s."
+                                    .formatted(series.burst(0).count(), series.server(), seconds));
                 }
                 if (!series.errors().isEmpty()) {
                     notes.add(
@@ -176,8 +183,8 @@ record CompareReport(List<String> conditions, List<Comparison> comparisons) {
     }
 
     private static String cpu(Workload workload, double secondsPerRequest) {
-        return workload.requestBytes() >= LARGE_REQUEST_BYTES
-                ? number(secondsPerRequest * GIB / workload.requestBytes()) + " s/GiB"
+        return workload.objectBytes() >= LARGE_REQUEST_BYTES
+                ? number(secondsPerRequest * GIB / workload.objectBytes()) + " s/GiB"
                 : number(secondsPerRequest * 1e3) + " ms";
     }
 

@@ -29,10 +29,6 @@ record Comparison(Workload workload, Series subject, Series peer) {
             case CPU -> over(round -> subject.cpuSeconds(round) / peer.cpuSeconds(round));
             case TIME -> over(round -> peer.perSecond(round) / subject.perSecond(round));
             case LATENCY -> over(round -> subject.burst(round).p50Ms() / peer.burst(round).p50Ms());
-            case FIRST -> {
-                double warmMs = subject.median(round -> subject.burst(round).p50Ms());
-                yield over(round -> subject.firstMs().get(round) / warmMs);
-            }
         };
     }
 

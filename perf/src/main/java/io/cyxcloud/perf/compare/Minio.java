@@ -6,12 +6,13 @@ import io.cyxcloud.server.machine.run.MachineOptions;
 import java.io.File;
 import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,8 +30,7 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
  */
 record Minio(Path program) implements Product {
     private static final String USER = "bench";
-    private static final int HEALTH_TIMEOUT_MS = 2_000;
-    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final String SECRET = Base64.getEncoder().encodeToString(Product.randomKey());
 
     /** Returns the server that {@code --minio} names, or else the one on the PATH. */
     static Minio ofOption(CommandSpec spec, @Nullable Path option) {
@@ -73,72 +73,40 @@ record Minio(Path program) implements Product {
     }
 
     @Override
-    public BenchServer start(Layout layout, int diskCount, Path directory)
+    public void start(Disks disks, Path directory, List<BenchServer> started)
             throws IOException, InterruptedException {
-        if (layout != Layout.DIRECT) {
-            throw new IllegalArgumentException("this workload needs --baseline");
+        Map<Path, URI> endpoints = new LinkedHashMap<>();
+        List<String> drives = new ArrayList<>();
+        for (Path machine : disks.machinesIn(directory)) {
+            URI endpoint = URI.create("http://127.0.0.1:" + MachineOptions.freePort());
+            endpoints.put(machine, endpoint);
+            String prefix = disks.machineCount() == 1 ? "" : endpoint.toString();
+            disks.of(machine).forEach(disk -> drives.add(prefix + disk));
         }
-        String address = "127.0.0.1:" + MachineOptions.freePort();
-        String secret = randomKey();
-        ProcessBuilder builder =
-                new ProcessBuilder(
-                                program.toString(),
-                                "server",
-                                "--address",
-                                address,
-                                "--certs-dir",
-                                "certs",
-                                directory
-                                        .resolve(diskCount == 1 ? "d1" : "d{1..." + diskCount + "}")
-                                        .toString())
-                        .directory(directory.toFile());
+        for (var machine : endpoints.entrySet()) {
+            started.add(launch(machine.getKey(), machine.getValue(), drives));
+        }
+        for (BenchServer server : started) {
+            URI health = server.endpoint().resolve("/minio/health/cluster");
+            server.process().await(() -> Product.httpStatus(health) == HttpURLConnection.HTTP_OK);
+        }
+    }
+
+    private BenchServer launch(Path machine, URI endpoint, List<String> drives) throws IOException {
+        String address = "--address=" + endpoint.getAuthority();
+        var builder = new ProcessBuilder(program.toString(), "server", address, "--certs-dir=certs");
+        builder.directory(machine.toFile()).command().addAll(drives);
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(key -> key.startsWith("MINIO_"));
         environment.put("MINIO_ROOT_USER", USER);
-        environment.put("MINIO_ROOT_PASSWORD", secret);
+        environment.put("MINIO_ROOT_PASSWORD", SECRET);
         environment.put("MINIO_CI_CD", "on"); // accepts directories on the root disk
 
-        environment.put("MINIO_KMS_SECRET_KEY", "bench:" + randomKey());
+        environment.put("MINIO_KMS_SECRET_KEY", "bench:" + SECRET);
         environment.put("MINIO_KMS_AUTO_ENCRYPTION", "on");
         environment.put("MINIO_UPDATE", "off");
         environment.put("MINIO_BROWSER", "off"); // its console would listen on every interface
-        URI endpoint = URI.create("http://" + address);
-        ServerProcess process = new ServerProcess(name(), builder, directory.resolve("output"));
-        try {
-            process.await(() -> isHealthy(endpoint));
-            return new BenchServer(endpoint, AwsBasicCredentials.create(USER, secret), process);
-        } catch (IOException | InterruptedException | RuntimeException e) {
-            process.close();
-            throw e;
-        }
-    }
-
-    @Override
-    public void pullDisks(Path directory, int count) {
-        throw new IllegalArgumentException("this workload needs --baseline");
-    }
-
-    private static boolean isHealthy(URI endpoint) throws IOException {
-        HttpURLConnection connection =
-                (HttpURLConnection)
-                        endpoint.resolve("/minio/health/cluster")
-                                .toURL()
-                                .openConnection(Proxy.NO_PROXY);
-        connection.setConnectTimeout(HEALTH_TIMEOUT_MS);
-        connection.setReadTimeout(HEALTH_TIMEOUT_MS);
-        try {
-            return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
-        } catch (IOException notListening) {
-            return false;
-        } finally {
-            connection.disconnect();
-        }
-    }
-
-    /** Returns 256 random bits in Base64. */
-    private static String randomKey() {
-        byte[] key = new byte[32];
-        RANDOM.nextBytes(key);
-        return Base64.getEncoder().encodeToString(key);
+        var process = new ServerProcess(name(), builder, machine.resolve("output"));
+        return new BenchServer(endpoint, AwsBasicCredentials.create(USER, SECRET), process);
     }
 }

@@ -2,7 +2,12 @@ package io.cyxcloud.perf.compare;
 
 import io.cyxcloud.perf.cluster.BenchServer;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
 
 /** An object store that a comparison can start. */
 interface Product {
@@ -13,12 +18,35 @@ interface Product {
     String description() throws InterruptedException;
 
     /**
-     * Starts a server with its {@link Disks} in a directory, and returns once it is ready. A failed
-     * start leaves no process behind.
+     * Starts one server per machine in a directory, and returns once all are ready. A single machine
+     * can be started again on its data, and keeps its credentials.
+     *
+     * @param started receives the servers, which the caller must kill even if this method fails
      */
-    BenchServer start(Layout layout, int diskCount, Path directory)
+    void start(Disks disks, Path directory, List<BenchServer> started)
             throws IOException, InterruptedException;
 
-    /** Takes disks from the server in a directory. They stay down. */
-    void pullDisks(Path directory, int count) throws IOException;
+    /** Waits for work that is done only once after an installation. */
+    default void awaitInstalled() throws IOException, InterruptedException {}
+
+    /** Returns the status of a GET, or 0 if there is no response within 2 s. */
+    static int httpStatus(URI uri) throws IOException {
+        var connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+        connection.setConnectTimeout(2_000);
+        connection.setReadTimeout(2_000);
+        try {
+            return connection.getResponseCode();
+        } catch (IOException notListening) {
+            return 0;
+        } finally {
+            connection.disconnect();
+        }
+    }
+
+    /** Returns 256 random bits. */
+    static byte[] randomKey() {
+        byte[] key = new byte[32];
+        new SecureRandom().nextBytes(key);
+        return key;
+    }
 }

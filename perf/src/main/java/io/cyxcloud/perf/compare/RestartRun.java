@@ -18,9 +18,6 @@ final class RestartRun implements AutoCloseable {
     private static final Payload PAYLOAD = new Payload(64, 1);
     private static final int DISKS = 4;
 
-    private static final Duration GET_TIMEOUT = Duration.ofMinutes(30);
-    private static final Duration GET_BACKOFF = Duration.ofMillis(20);
-
     private final Checkout checkout;
     private final Path directory;
     private final Consumer<String> progress;
@@ -56,7 +53,7 @@ final class RestartRun implements AutoCloseable {
             double afterLoad = run.median("directly after the load", 1, false);
             // The load saturates the folds, so the automatic checkpoints time out while it runs.
             run.progress.accept("waiting for a checkpoint");
-            checkout.checkpoint(directory);
+            checkout.run(directory, "log", "checkpoint");
             double loaded = run.median("checkpointed", rounds, false);
             double withoutState = run.median("without local state", rounds, true);
             return new RestartTimes(empty, afterLoad, loaded, withoutState);
@@ -91,17 +88,8 @@ final class RestartRun implements AutoCloseable {
         long startNs = System.nanoTime();
         server = checkout.start(DISKS, directory);
         load = load.movedTo(server.endpoint());
-        while (true) {
-            S3Load.Burst get = load.get(PAYLOAD, PAYLOAD.sizeBytes(), 1, Duration.ZERO);
-            long elapsedNs = System.nanoTime() - startNs;
-            if (get.count() > 0) {
-                return elapsedNs / 1e9;
-            }
-            if (elapsedNs > GET_TIMEOUT.toNanos()) {
-                throw server.process().failure("serves no GET: " + get.errors());
-            }
-            Thread.sleep(GET_BACKOFF);
-        }
+        server.process().await(() -> load.get(PAYLOAD, 1, Duration.ZERO).count() > 0);
+        return (System.nanoTime() - startNs) / 1e9;
     }
 
     @Override

@@ -15,23 +15,15 @@ import java.util.stream.IntStream;
  * @param server the product's name
  * @param turns one per round
  * @param betweenTurns the server's usage outside its own turns, until the next workload began
- * @param idleCores the server's CPU usage when it has nothing to do
- * @param firstMs the latency of the first request after a start, one per round; empty unless the
- *     workload measures it
+ * @param idleCores the server's CPU usage when it has nothing to do; 0 if not measured
  */
-record Series(
-        String server,
-        List<Turn> turns,
-        Usage betweenTurns,
-        double idleCores,
-        List<Double> firstMs) {
+record Series(String server, List<Turn> turns, Usage betweenTurns, double idleCores) {
     /** A burst of requests, and the work that was done while it ran. */
     record Turn(
             Burst burst, double serverCpuSeconds, double clientCpuSeconds, DeviceWork devices) {}
 
     Series {
         turns = List.copyOf(turns);
-        firstMs = List.copyOf(firstMs);
     }
 
     double perSecond(int round) {

@@ -1,39 +1,38 @@
 package io.cyxcloud.perf.compare;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * One row of a comparison.
  *
  * @param name identifies the workload in options and reports
- * @param objectBytes the size of each object
- * @param requestBytes the bytes that each request transfers; less than an object for ranged reads
  * @param concurrency the number of requests in flight
- * @param disksDown the number of disks that are pulled beforehand
- * @param target the highest acceptable median ratio, if there is one for this peer
+ * @param target the highest acceptable median ratio, if there is one for this setup
  */
 record Workload(
         String name,
         Verb verb,
         int objectBytes,
-        int requestBytes,
         int concurrency,
-        Layout layout,
-        int disksDown,
         Metric metric,
         OptionalDouble target) {
-    private static final int KIB = 1 << 10;
-    private static final int MIB = 1 << 20;
-    private static final int GIB = 1 << 30;
-    private static final int CONCURRENCY = 8;
+    private static final Pattern NAME =
+            Pattern.compile("(put|get)-([1-9]\\d{0,2}|1024)([km])ib-x([1-9]\\d{0,2})");
 
     /** Larger objects run the same code, but one request could outlast the warm-up. */
-    private static final int WARMUP_OBJECT_BYTES_MAX = 16 * MIB;
+    private static final int WARMUP_OBJECT_BYTES_MAX = 16 << 20;
+
+    private static final int WARMUP_CONCURRENCY_MAX = 8;
 
     enum Verb {
         PUT,
-        GET
+        GET,
+        SYNC
     }
 
     /** The quantity whose ratio has a target. A lower ratio is always better. */
@@ -43,9 +42,7 @@ record Workload(
         /** The peer's throughput, divided by the subject's. */
         TIME("elapsed time"),
         /** The subject's median latency, divided by the peer's. */
-        LATENCY("latency"),
-        /** The latency of the subject's first request after a start, divided by its warm p50. */
-        FIRST("first to warm");
+        LATENCY("latency");
 
         private final String label;
 
@@ -58,129 +55,77 @@ record Workload(
         }
     }
 
+    /** {@code aws s3 sync} with its default of 10 requests in flight. Each file counts as one. */
+    static final Workload SYNC =
+            new Workload("sync", Verb.SYNC, 0, 10, Metric.TIME, OptionalDouble.empty());
+
+    /** The PUT whose device flushes have a target. */
+    static final Workload LONE_PUT = of("put-64kib-x1");
+
     /**
-     * The workloads to compare with MinIO on four disks, in running order. The smallest PUT is
-     * last, so that the packing of its objects a minute later is charged to it.
+     * The default workloads in running order, with their targets against MinIO on four disks. The
+     * smallest PUT is last, so that the packing of its objects a minute later is charged to it.
      */
-    static final List<Workload> AGAINST_MINIO =
+    static final List<Workload> ON_FAST_DISKS =
             List.of(
-                    of("put-16mib", Verb.PUT, 16 * MIB).expect(Metric.CPU, 1.5),
-                    of("get-16mib", Verb.GET, 16 * MIB).expect(Metric.CPU, 0.9),
-                    of("put-1mib", Verb.PUT, MIB).expect(Metric.CPU, 1.0),
-                    of("get-1mib", Verb.GET, MIB).expect(Metric.CPU, 0.6),
-                    of("put-64kib", Verb.PUT, 64 * KIB).expect(Metric.CPU, 0.7),
-                    of("get-64kib", Verb.GET, 64 * KIB).expect(Metric.CPU, 0.5),
-                    of("get-4kib", Verb.GET, 4 * KIB).expect(Metric.CPU, 0.5),
-                    of("put-4kib", Verb.PUT, 4 * KIB).expect(Metric.CPU, 0.5));
+                    of("put-16mib-x8").expect(Metric.CPU, 1.5),
+                    of("get-16mib-x8").expect(Metric.CPU, 0.9),
+                    of("put-1mib-x8").expect(Metric.CPU, 1.0),
+                    of("get-1mib-x8").expect(Metric.CPU, 0.6),
+                    LONE_PUT,
+                    of("put-64kib-x8").expect(Metric.CPU, 0.7),
+                    of("put-64kib-x64"),
+                    of("get-64kib-x8").expect(Metric.CPU, 0.5),
+                    of("get-4kib-x8").expect(Metric.CPU, 0.5),
+                    of("put-4kib-x8").expect(Metric.CPU, 0.5));
 
     /** The same for disks with a slow flush. */
     static final List<Workload> ON_SLOW_DISKS =
             List.of(
-                    of("put-1mib-x1", Verb.PUT, MIB).inFlight(1).expect(Metric.LATENCY, 2.5),
-                    of("put-1mib-x8", Verb.PUT, MIB).expect(Metric.TIME, 1 / 0.6),
-                    of("put-64kib-x1", Verb.PUT, 64 * KIB).inFlight(1).expect(Metric.LATENCY, 3),
-                    of("put-64kib-x8", Verb.PUT, 64 * KIB).expect(Metric.TIME, 1 / 0.6),
-                    of("put-64kib-x64", Verb.PUT, 64 * KIB)
-                            .inFlight(64)
-                            .expect(Metric.TIME, 1 / 1.5),
-                    of("put-4kib-x8", Verb.PUT, 4 * KIB).expect(Metric.TIME, 1),
-                    of("put-4kib-x64", Verb.PUT, 4 * KIB)
-                            .inFlight(64)
-                            .expect(Metric.TIME, 1 / 1.5));
+                    of("put-1mib-x1").expect(Metric.LATENCY, 2.5),
+                    of("put-1mib-x8").expect(Metric.TIME, 1 / 0.6),
+                    LONE_PUT.expect(Metric.LATENCY, 3),
+                    of("put-64kib-x8").expect(Metric.TIME, 1 / 0.6),
+                    of("put-64kib-x64").expect(Metric.TIME, 1 / 1.5),
+                    of("put-4kib-x8").expect(Metric.TIME, 1),
+                    of("put-4kib-x64").expect(Metric.TIME, 1 / 1.5));
 
-    /**
-     * The workloads to compare with another checkout, in running order. Pulled disks stay down, so
-     * that workload is last.
-     */
-    static final List<Workload> AGAINST_BASELINE =
-            List.of(
-                    of("put-16mib-first", Verb.PUT, 16 * MIB).inFlight(1).expect(Metric.FIRST, 3),
-                    of("put-1gib", Verb.PUT, GIB).inFlight(1).expect(Metric.TIME, 1),
-                    of("get-1gib", Verb.GET, GIB).inFlight(1).expect(Metric.TIME, 1),
-                    of("get-64kib-range", Verb.GET, 16 * MIB)
-                            .range(64 * KIB)
-                            .expect(Metric.TIME, 1),
-                    of("put-1mib-x256", Verb.PUT, MIB).inFlight(256).expect(Metric.TIME, 1),
-                    of("get-1mib-x256", Verb.GET, MIB).inFlight(256).expect(Metric.TIME, 1),
-                    of("put-16mib-tcp", Verb.PUT, 16 * MIB).overTcp(0).expect(Metric.CPU, 1),
-                    of("get-16mib-tcp", Verb.GET, 16 * MIB).overTcp(0).expect(Metric.CPU, 1),
-                    of("get-16mib-degraded", Verb.GET, 16 * MIB).overTcp(2).expect(Metric.TIME, 1));
+    /** Returns the workload of a name such as {@code put-64kib-x8}, without a target. */
+    static Optional<Workload> parse(String name) {
+        Matcher parts = NAME.matcher(name);
+        if (!parts.matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Workload(
+                        name,
+                        parts.group(1).equals("put") ? Verb.PUT : Verb.GET,
+                        Integer.parseInt(parts.group(2)) << (parts.group(3).equals("k") ? 10 : 20),
+                        Integer.parseInt(parts.group(4)),
+                        Metric.TIME,
+                        OptionalDouble.empty()));
+    }
 
-    /** Returns a workload of whole objects with 8 in flight, direct calls and no target. */
-    static Workload of(String name, Verb verb, int sizeBytes) {
-        return new Workload(
-                name,
-                verb,
-                sizeBytes,
-                sizeBytes,
-                CONCURRENCY,
-                Layout.DIRECT,
-                0,
-                Metric.CPU,
-                OptionalDouble.empty());
+    static Workload of(String name) {
+        return parse(name).orElseThrow();
     }
 
     Workload expect(Metric measured, double ratioMax) {
         return new Workload(
-                name,
-                verb,
-                objectBytes,
-                requestBytes,
-                concurrency,
-                layout,
-                disksDown,
-                measured,
-                OptionalDouble.of(ratioMax));
+                name, verb, objectBytes, concurrency, measured, OptionalDouble.of(ratioMax));
     }
 
     Workload withoutTarget() {
-        return new Workload(
-                name,
-                verb,
-                objectBytes,
-                requestBytes,
-                concurrency,
-                layout,
-                disksDown,
-                metric,
-                OptionalDouble.empty());
-    }
-
-    Workload inFlight(int count) {
-        return new Workload(
-                name, verb, objectBytes, requestBytes, count, layout, disksDown, metric, target);
-    }
-
-    Workload range(int lengthBytes) {
-        return new Workload(
-                name,
-                verb,
-                objectBytes,
-                lengthBytes,
-                concurrency,
-                layout,
-                disksDown,
-                metric,
-                target);
-    }
-
-    Workload overTcp(int pulledCount) {
-        return new Workload(
-                name,
-                verb,
-                objectBytes,
-                requestBytes,
-                concurrency,
-                Layout.TCP,
-                pulledCount,
-                metric,
-                target);
+        return new Workload(name, verb, objectBytes, concurrency, metric, OptionalDouble.empty());
     }
 
     /** Returns the requests that warm a server up for this workload. */
-    Workload forWarmup() {
-        return of(name, verb, Math.min(objectBytes, WARMUP_OBJECT_BYTES_MAX))
-                .range(Math.min(requestBytes, WARMUP_OBJECT_BYTES_MAX))
-                .inFlight(Math.min(concurrency, CONCURRENCY));
+    Stream<Workload> forWarmup() {
+        if (verb == Verb.SYNC) {
+            return Stream.of(of("put-4kib-x8"), of("put-64kib-x8"));
+        }
+        int sizeBytes = Math.min(objectBytes, WARMUP_OBJECT_BYTES_MAX);
+        int inFlight = Math.min(concurrency, WARMUP_CONCURRENCY_MAX);
+        return Stream.of(new Workload(name, verb, sizeBytes, inFlight, metric, target));
     }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /** An immutable snapshot of the running processes, read from {@code /proc}. Linux only. */
 public final class ProcessTable {
@@ -86,12 +87,7 @@ public final class ProcessTable {
 
     /** Returns the total CPU seconds used by the roots and their descendants. */
     public double cpuSecondsOf(Collection<Long> roots) {
-        long ticks = 0;
-        for (long pid : treeOf(roots)) {
-            ProcStat stat = processes.get(pid);
-            ticks += stat == null ? 0 : stat.cpuTicks();
-        }
-        return (double) ticks / ProcStat.TICKS_PER_SECOND;
+        return (double) sum(roots, ProcStat::cpuTicks) / ProcStat.TICKS_PER_SECOND;
     }
 
     /**
@@ -99,12 +95,20 @@ public final class ProcessTable {
      * process.
      */
     public long residentBytesOf(Collection<Long> roots) {
-        long pages = 0;
-        for (long pid : treeOf(roots)) {
-            ProcStat stat = processes.get(pid);
-            pages += stat == null ? 0 : stat.residentPages();
-        }
-        return pages * PAGE_BYTES;
+        return sum(roots, ProcStat::residentPages) * PAGE_BYTES;
+    }
+
+    /** Returns the number of threads of the roots and their descendants. */
+    public long threadCountOf(Collection<Long> roots) {
+        return sum(roots, ProcStat::threadCount);
+    }
+
+    private long sum(Collection<Long> roots, ToLongFunction<ProcStat> field) {
+        Set<Long> tree = treeOf(roots);
+        return processes.values().stream()
+                .filter(stat -> tree.contains(stat.pid()))
+                .mapToLong(field)
+                .sum();
     }
 
     private static List<Long> concatenated(List<Long> left, List<Long> right) {

@@ -2,10 +2,15 @@ package io.cyxcloud.perf.retention;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cyxcloud.server.machine.disk.Disk;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The allocated bytes of a server's parts on all its disks, including their reserves. */
 record DiskUse(long brokerBytes, long stateBytes, long nodeBytes) {
@@ -14,22 +19,26 @@ record DiskUse(long brokerBytes, long stateBytes, long nodeBytes) {
      * would count hard links twice.
      */
     static DiskUse measure(Path cluster) throws IOException, InterruptedException {
-        String totals = "for part in log state shards; do du -skc d*/$part | tail -n 1; done";
+        try (Stream<Path> entries = Files.list(cluster)) {
+            List<Disk> disks = entries.flatMap(path -> Disk.in(path).stream()).toList();
+            return new DiskUse(du(disks, Disk::log), du(disks, Disk::state), du(disks, Disk::shards));
+        }
+    }
+
+    private static long du(List<Disk> disks, Function<Disk, Path> part)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("du", "-skc"));
+        disks.forEach(disk -> command.add(part.apply(disk).toString()));
         Process du =
-                new ProcessBuilder("sh", "-c", totals)
-                        .directory(cluster.toFile())
+                new ProcessBuilder(command)
                         .redirectError(ProcessBuilder.Redirect.DISCARD) // files come and go
                         .start();
-        List<Long> bytes =
-                new String(du.getInputStream().readAllBytes(), UTF_8)
-                        .lines()
-                        .map(line -> Long.parseLong(line.split("\\s", 2)[0]) << 10)
-                        .toList();
+        List<String> lines = new String(du.getInputStream().readAllBytes(), UTF_8).lines().toList();
         var _ = du.waitFor();
-        if (bytes.size() != 3 || bytes.contains(0L)) {
-            throw new IOException("du could not measure " + cluster);
+        if (disks.isEmpty() || lines.size() < 2) {
+            throw new IOException("found nothing to measure: " + String.join(" ", command));
         }
-        return new DiskUse(bytes.get(0), bytes.get(1), bytes.get(2));
+        return Long.parseLong(lines.getLast().split("\\s", 2)[0]) << 10;
     }
 
     /** Returns the mean of at least one sample. */

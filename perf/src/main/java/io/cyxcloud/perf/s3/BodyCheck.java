@@ -21,15 +21,6 @@ final class BodyCheck implements BodySink {
         this.comparedEnd = full ? end : Math.min(end, Payload.PREFIX_BYTES);
     }
 
-    /** Expects a range of an object, and compares every byte. */
-    BodyCheck(Payload payload, long objectIndex, int offset, int lengthBytes) {
-        this.payload = payload;
-        this.objectIndex = objectIndex;
-        this.offset = offset;
-        this.end = offset + lengthBytes;
-        this.comparedEnd = end;
-    }
-
     @Override
     public void accept(ByteBuffer part) {
         long compareBytes = Math.min(part.remaining(), comparedEnd - offset);

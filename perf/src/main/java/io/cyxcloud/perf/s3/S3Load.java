@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
@@ -116,32 +115,21 @@ public final class S3Load {
         storedCounts.put(payload.sizeBytes(), count);
     }
 
-    /**
-     * Reads the objects that {@link #store} wrote, in rotation, until the duration has passed.
-     *
-     * @param lengthBytes the object size, or less to read ranges at random offsets
-     */
-    public Burst get(Payload payload, int lengthBytes, int concurrency, Duration duration)
+    /** Reads the objects that {@link #store} wrote, in rotation, until the duration has passed. */
+    public Burst get(Payload payload, int concurrency, Duration duration)
             throws InterruptedException {
         Integer count = storedCounts.get(payload.sizeBytes());
         if (count == null) {
             throw new IllegalStateException("no objects of this size have been stored");
         }
         long first = requestCount;
-        int offsetMax = payload.sizeBytes() - lengthBytes;
         return run(
                 concurrency,
                 duration,
                 Long.MAX_VALUE,
                 (session, number) -> {
                     long index = (first + number) % count;
-                    if (offsetMax == 0) {
-                        session.get(key(payload, index), new BodyCheck(payload, index, true));
-                    } else {
-                        int offset = new SplittableRandom(first + number).nextInt(offsetMax + 1);
-                        BodyCheck check = new BodyCheck(payload, index, offset, lengthBytes);
-                        session.getRange(key(payload, index), offset, lengthBytes, check);
-                    }
+                    session.get(key(payload, index), new BodyCheck(payload, index, true));
                     return true;
                 });
     }

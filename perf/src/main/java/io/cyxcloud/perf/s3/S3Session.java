@@ -98,20 +98,8 @@ final class S3Session implements Closeable {
 
     /** Reads an object and verifies it with the check. */
     void get(String key, BodyCheck check) throws IOException {
-        get(key, new TreeMap<>(), check);
-    }
-
-    /** Reads a range of an object and verifies it with the check. */
-    void getRange(String key, int offset, int lengthBytes, BodyCheck check) throws IOException {
-        SortedMap<String, String> headers = new TreeMap<>();
-        headers.put("range", "bytes=" + offset + "-" + (offset + lengthBytes - 1));
-        get(key, headers, check);
-    }
-
-    private void get(String key, SortedMap<String, String> headers, BodyCheck check)
-            throws IOException {
         String path = bucketPath + "/" + key;
-        exchange("GET", path, "", headers, NO_BODY, RequestSigner.UNSIGNED_PAYLOAD, check);
+        exchange("GET", path, "", new TreeMap<>(), NO_BODY, RequestSigner.UNSIGNED_PAYLOAD, check);
         if (!check.passes()) {
             throw new S3Failure("wrong bytes", key + " differs from the stored object");
         }

@@ -10,7 +10,6 @@ import io.cyxcloud.perf.compare.Comparison.Ratio;
 import io.cyxcloud.perf.compare.Comparison.Verdict;
 import io.cyxcloud.perf.compare.Series.Turn;
 import io.cyxcloud.perf.compare.Workload.Metric;
-import io.cyxcloud.perf.compare.Workload.Verb;
 import io.cyxcloud.perf.s3.S3Load.Burst;
 import java.io.ByteArrayInputStream;
 import java.util.List;
@@ -19,7 +18,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 
 class CompareReportTest {
-    private static final Workload PUT = Workload.of("put", Verb.PUT, 4_096);
+    private static final Workload PUT = Workload.of("put-4kib-x8");
     private static final Series SUBJECT = series("A", turn(100, 1), turn(100, 4), turn(200, 4));
     private static final Series PEER = series("B", turn(50, 2), turn(50, 1), turn(50, 2));
     private static final Turn FAILED =
@@ -34,7 +33,7 @@ class CompareReportTest {
     }
 
     private static Series series(String name, Turn... turns) {
-        return new Series(name, List.of(turns), Usage.NONE, 0, List.of(20.0, 50.0, 40.0));
+        return new Series(name, List.of(turns), Usage.NONE, 0);
     }
 
     private static Comparison compare(Metric metric, double target) {
@@ -46,16 +45,15 @@ class CompareReportTest {
         assertThat(compare(Metric.CPU, 1).ratio()).isEqualTo(new Ratio(0.5, 0.25, 2));
         assertThat(compare(Metric.TIME, 1).ratio()).isEqualTo(new Ratio(0.5, 0.25, 0.5));
         assertThat(compare(Metric.LATENCY, 3).ratio()).isEqualTo(new Ratio(1, 1, 1));
-        assertThat(compare(Metric.FIRST, 3).ratio()).isEqualTo(new Ratio(4, 2, 5));
         assertThat(compare(Metric.CPU, 1).throughputRatio()).isEqualTo(new Ratio(2, 2, 4));
     }
 
     @Test
     void workBetweenTurnsIsChargedExceptForIdling() {
-        Series busy = new Series("A", SUBJECT.turns(), new Usage(9, 100), 0.05, List.of());
+        Series busy = new Series("A", SUBJECT.turns(), new Usage(9, 100), 0.05);
         assertThat(busy.deferredCpuSeconds()).isCloseTo(4.0 / 400, within(1e-9));
         assertThat(busy.cpuSeconds(0)).isCloseTo(0.02, within(1e-9));
-        Series idle = new Series("A", SUBJECT.turns(), new Usage(4, 100), 0.05, List.of());
+        Series idle = new Series("A", SUBJECT.turns(), new Usage(4, 100), 0.05);
         assertThat(idle.deferredCpuSeconds()).isZero();
     }
 
@@ -73,15 +71,25 @@ class CompareReportTest {
     @Test
     void everyFormatShowsLossesAndSurvivesFailedTurns() throws Exception {
         Comparison broken = new Comparison(PUT, series("A", FAILED, FAILED, FAILED), PEER);
+        Idle own = new Idle(0.13, 0.1, new DeviceWork(1, 1e5), 150, 1 << 30);
+        Idle other = new Idle(0.02, 0, new DeviceWork(1.2, 1e4), 39, 1 << 20);
         CompareReport report =
-                new CompareReport(List.of("A: 1.0"), List.of(compare(Metric.CPU, 0.4), broken));
+                new CompareReport(
+                        List.of("A: 1.0"),
+                        List.of(compare(Metric.CPU, 0.4), broken),
+                        own.against(other));
 
         assertThat(report.markdown().replaceAll(" +", " "))
                 .contains(
                         "- A: 1.0\n",
-                        "| put | A | 50 | 0.205 | 10 | 30 | 20 ms | 0.0% | 1 ms | 8 | 4 |",
-                        "| put | 2 (2 to 4) | CPU time | 0.5 (0.25 to 2) | 0.4 | missed |",
-                        "Failed requests of A in put: {timeout=24}.");
+                        "| put-4kib-x8 | A | 50 | 10 | 30 | 20 ms | 0.0% | 1 ms | 8 | 4 |",
+                        "| put-4kib-x8 | 2 (2 to 4) | CPU time | 0.5 (0.25 to 2) | 0.4 | missed |",
+                        "| idle: flushes/s | 1 / 1.2 | 1.2 | met |",
+                        "| idle: GB written/day | 8.64 / 0.864 | 0.864 | missed |",
+                        "| idle: % of a core | 13 / 2 | 4 | missed |",
+                        "| idle: threads | 150 / 39 | 150 | met |",
+                        "| idle: resident MiB | 1020 / 1 | - | - |",
+                        "Failed requests of A in put-4kib-x8: {timeout=24}.");
         JsonNode first = Json.MAPPER.readTree(report.json()).at("/workloads/0");
         assertThat(first.at("/ratio/median").asDouble()).isEqualTo(0.5);
         assertThat(first.at("/subject/turns/2/burst/count").asLong()).isEqualTo(200);

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.perf.BenchProvider;
-import io.cyxcloud.perf.compare.Workload.Metric;
-import io.cyxcloud.perf.compare.Workload.Verb;
 import io.cyxcloud.perf.s3.FakeS3Server;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -16,30 +14,33 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** Runs comparisons of checkouts whose launchers are scripts that point to fake servers. */
 class ComparisonRunTest {
-    private static final Workload PUT = Workload.of("put", Verb.PUT, 1_000);
-    private static final Workload GET = Workload.of("get", Verb.GET, 1_000);
+    private static final Workload PUT = Workload.of("put-1kib-x8");
+    private static final Workload GET = Workload.of("get-1kib-x8");
 
     private static final String LAUNCHER =
             """
             #!/bin/sh
             home=$(dirname "$0")
             echo "$@" >>"$home/arguments"
-            mkdir -p d1/cluster
-            printf 'aws_access_key_id = key\\naws_secret_access_key = secret\\n' >d1/cluster/credentials
+            [ "$1" = server ] || exec echo '{"hostLoss":"survived"}'
+            printf 'aws_access_key_id = key\\naws_secret_access_key = secret\\n' >credentials
             (exec sleep 600) &
             echo $! >>"$home/pids"
             echo $$ >>"$home/pids"
-            printf '  endpoint    ENDPOINT\\nReady in 0.1 s.\\n'
+            printf '  endpoint    ENDPOINT\\n  credentials in %s\\nReady in 0.1 s.\\n' "$PWD/credentials"
             wait
             """;
 
@@ -91,13 +92,17 @@ class ComparisonRunTest {
                         2,
                         Duration.ZERO,
                         Duration.ofMillis(50),
-                        Duration.ZERO,
+                        Optional.empty(),
+                        false,
+                        Optional.empty(),
+                        false,
                         5);
         return new ComparisonRun(plan, root.resolve("data"), listener)
                 .run(
                         new Checkout("A", root.resolve("A")),
                         new Checkout("B", root.resolve("B")),
-                        workloads[0].layout());
+                        List.of())
+                .comparisons();
     }
 
     private int command(String... options) {
@@ -113,18 +118,24 @@ class ComparisonRunTest {
                 .execute(Stream.concat(fixed, Stream.of(options)).toArray(String[]::new));
     }
 
+    private void runBriefly(String... options) {
+        List<String> all = new ArrayList<>(List.of(options));
+        all.addAll(List.of("--baseline=" + root.resolve("B"), "--rounds=1", "--seconds=1"));
+        all.addAll(List.of("--warmup-seconds=0", "--settle-seconds=1", "--objects=2"));
+        assertThat(command(all.toArray(String[]::new))).as("%s", err).isZero();
+    }
+
     @Test
     void serversTakeTurns() throws Exception {
-        List<Comparison> results = run(progress::add, PUT, GET, GET.range(100));
+        List<Comparison> results = run(progress::add, PUT, GET);
 
         assertThat(
                         progress.stream()
-                                .filter(line -> line.startsWith("put round"))
-                                .map(line -> line.substring(0, line.indexOf(':'))))
-                .containsExactly(
-                        "put round 1/2 A", "put round 1/2 B", "put round 2/2 A", "put round 2/2 B");
+                                .filter(line -> line.startsWith(PUT.name() + " round"))
+                                .map(line -> line.substring(line.indexOf("round"), line.indexOf(':'))))
+                .containsExactly("round 1/2 A", "round 1/2 B", "round 2/2 A", "round 2/2 B");
         assertThat(results)
-                .hasSize(3)
+                .hasSize(2)
                 .flatMap(Comparison::both)
                 .allSatisfy(series -> {
                     assertThat(series.errors()).isEmpty();
@@ -139,7 +150,7 @@ class ComparisonRunTest {
     @Test
     void wrongBytesAreErrorsOfTheServerThatSentThem() throws Exception {
         second.corrupts = true;
-        assertThat(run(progress::add, GET, GET.range(100)))
+        assertThat(run(progress::add, GET))
                 .allSatisfy(result -> {
                     assertThat(result.subject().errors()).isEmpty();
                     assertThat(result.peer().errors()).containsEntry("wrong bytes", 16L);
@@ -147,23 +158,35 @@ class ComparisonRunTest {
     }
 
     @Test
-    void eachFirstRequestGetsANewServer() throws Exception {
-        Comparison result = run(progress::add, PUT.inFlight(1).expect(Metric.FIRST, 3)).getFirst();
+    void machinesJoinWithTheirOwnMetadataDirectories() throws IOException {
+        String metadata = "--metadata-dir=" + root.resolve("data");
+        runBriefly("--workloads=get-4kib-x1", "--machines=3", metadata, metadata);
 
-        assertThat(result.subject().firstMs()).hasSize(2);
-        assertThat(Files.readAllLines(root.resolve("A/arguments")))
-                .hasSize(3)
-                .doesNotHaveDuplicates();
+        List<String> calls = Files.readAllLines(root.resolve("A/arguments"));
+        assertThat(calls)
+                .map(line -> line.substring(0, line.indexOf(' ')))
+                .containsExactly("server", "join-token", "server", "join-token", "server", "status");
+        assertThat(calls.get(4)).contains(metadata, "-0/m3 ", "-1/m3 ", "--join=@", "/m3/d4");
     }
 
-    @Test
-    void degradedReadsPullDisks() throws Exception {
-        assertThat(run(progress::add, GET.overTcp(2))).hasSize(1);
+    @ParameterizedTest
+    @CsvSource({
+        "--disks=4, 0.5, NaN, false",
+        "--flush-ms=8, 1, 1.5, true",
+        "--flush-ms=8 --metadata-dir=., NaN, 1, false",
+        "--flush-ms=2, NaN, NaN, false",
+        "--flush-ms=8 --disks=14, NaN, NaN, false",
+        "--flush-ms=8 --machines=3, NaN, NaN, false",
+        "--flush-ms=8 --baseline=., NaN, NaN, false"
+    })
+    void targetsApplyOnlyToTheirSetup(String options, double put, double sync, boolean figures) {
+        String[] arguments = (options + " --sync=. --workloads=put-4kib-x8,sync").split(" ", -1);
+        ComparePlan plan = CommandLine.populateCommand(new BenchCompareCommand(), arguments).plan();
 
-        assertThat(progress).contains("pulling 2 disks of A", "pulling 2 disks of B");
-        assertThat(root.resolve("B/arguments"))
-                .content()
-                .contains("server", "/d14", "net.transport=tcp");
+        assertThat(plan.workloads())
+                .map(workload -> workload.target().orElse(Double.NaN))
+                .containsExactly(put, sync);
+        assertThat(plan.hasFigureTargets()).isEqualTo(figures);
     }
 
     @Test
@@ -194,17 +217,11 @@ class ComparisonRunTest {
 
     @Test
     void theCommandPrintsAndWritesTheReport() {
-        int exit =
-                command(
-                        "--baseline=" + root.resolve("B"),
-                        "--workloads=get-4kib",
-                        "--rounds=1",
-                        "--seconds=1",
-                        "--warmup-seconds=0",
-                        "--settle-seconds=0",
-                        "--objects=2");
+        runBriefly("--workloads=get-4kib-x8,idle,restart");
 
-        assertThat(exit).as(err.toString()).isZero();
+        assertThat(root.resolve("A/arguments")).content().hasLineCount(2);
+        assertThat(out.toString().replaceAll(" +", " "))
+                .contains("threads | 2 / 2 | - |", "flushes/s | - / - |", "| restart: ");
         assertThat(out.toString()).contains("get-4kib", "p99 ms", "CyxCloud / baseline");
         assertThat(root.resolve("report/compare.md")).hasContent(out.toString());
         assertThat(root.resolve("report/compare.json")).isNotEmptyFile();
@@ -216,11 +233,15 @@ class ComparisonRunTest {
         assertThat(command("--minio=" + root.resolve("absent"))).isEqualTo(2);
         assertThat(err.toString()).contains("Install the MinIO server");
         assertThat(command("--workloads=get-16mib-degraded")).isEqualTo(2);
-        assertThat(err.toString()).contains("is not one of", "put-4kib");
-        assertThat(command("--baseline=" + root.resolve("B"), "--disks=4")).isEqualTo(2);
-        assertThat(err.toString()).contains("get-16mib-degraded needs 14 plain directories");
-        assertThat(command("--warmup-seconds=61")).isEqualTo(2);
-        assertThat(err.toString()).contains("expected 0 to 60");
+        assertThat(err.toString()).contains("such as put-64kib-x8");
+        assertThat(command("--garage=/bin/sh")).isEqualTo(2);
+        assertThat(err.toString()).contains("--garage needs --disks 1");
+        assertThat(command("--workloads=sync")).isEqualTo(2);
+        assertThat(err.toString()).contains("need each other");
+        assertThat(command("--workloads=idle")).isEqualTo(2);
+        assertThat(err.toString()).contains("add a load");
+        assertThat(command("--disks=15")).isEqualTo(2);
+        assertThat(err.toString()).contains("expected 1 to 14");
         assertThat(command("--baseline=" + root)).isEqualTo(2);
         assertThat(err.toString()).contains("is not a CyxCloud checkout");
     }

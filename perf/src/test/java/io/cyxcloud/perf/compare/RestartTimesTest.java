@@ -6,16 +6,13 @@ import org.junit.jupiter.api.Test;
 
 class RestartTimesTest {
     @Test
-    void reportsEachTargetThatItCanJudge() {
+    void judgesTheSlowerRestart() {
         RestartTimes times = new RestartTimes(10, 16, 12, 50);
 
-        assertThat(times.report(5_000_000, null))
+        assertThat(times.report(5_000_000))
                 .contains(
                         "| 5,000,000 objects, after the load | checkpointed |",
                         "| CyxCloud | 10.0 s | 16.0 s | 12.0 s | 50.0 s |")
-                .contains("1.60 times as long as when empty (target: at most 1.5, missed)")
-                .doesNotContain("baseline");
-        assertThat(times.report(1, 200.0))
-                .contains("4.00 times as fast as the baseline (target: at least 3, met)");
+                .contains("1.60 times as long as when empty (target: at most 1.5, missed)");
     }
 }

@@ -22,7 +22,7 @@ class ProcessTableTest {
         ProcStat stat =
                 ProcStat.parse(
                         "42 (my (odd) name) S 7 42 40 0 -1 4194560 1 2 3 4 150 50 8 2" + TAIL);
-        assertThat(stat).isEqualTo(new ProcStat(42, 7, 210, 10));
+        assertThat(stat).isEqualTo(new ProcStat(42, 7, 210, 10, 1));
     }
 
     @Test

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,7 +20,6 @@ import java.util.regex.Pattern;
 /** A minimal in-memory S3 server for client tests, with switches to inject faults. */
 public final class FakeS3Server implements AutoCloseable {
     private static final Pattern KEY = Pattern.compile("<Key>([^<]*)</Key>");
-    private static final Pattern RANGE = Pattern.compile("bytes=(\\d+)-(\\d+)");
 
     public final Map<String, byte[]> objects = new ConcurrentSkipListMap<>();
     final Set<String> buckets = ConcurrentHashMap.newKeySet();
@@ -99,18 +97,10 @@ public final class FakeS3Server implements AutoCloseable {
             }
             case "GET" -> {
                 byte[] found = objects.getOrDefault(key, new byte[0]).clone();
-                Matcher range =
-                        RANGE.matcher(
-                                String.valueOf(exchange.getRequestHeaders().getFirst("Range")));
-                if (range.matches()) {
-                    int first = Integer.parseInt(range.group(1));
-                    found = Arrays.copyOfRange(found, first, Integer.parseInt(range.group(2)) + 1);
-                }
                 if (corrupts && found.length > 0) {
                     found[found.length - 1] ^= 1;
                 }
-                int status = range.matches() ? 206 : 200;
-                respond(exchange, objects.containsKey(key) ? status : 404, found);
+                respond(exchange, objects.containsKey(key) ? 200 : 404, found);
             }
             default -> respond(exchange, 405, error("MethodNotAllowed"));
         }

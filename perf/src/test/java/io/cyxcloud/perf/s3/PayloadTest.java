@@ -3,7 +3,6 @@ package io.cyxcloud.perf.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,16 +35,5 @@ class PayloadTest {
         assertThat(passes(new BodyCheck(payload, 3, true), body)).isFalse();
         assertThat(passes(new BodyCheck(payload, 3, false), body))
                 .isEqualTo(sizeBytes > Payload.PREFIX_BYTES);
-    }
-
-    @Test
-    void aRangeMustHaveTheRightObjectOffsetAndLength() {
-        Payload payload = new Payload(10_000, 7);
-        ByteBuffer body = body(payload, 3);
-        assertThat(passes(new BodyCheck(payload, 3, 20, 9_000), body.slice(20, 9_000))).isTrue();
-        assertThat(passes(new BodyCheck(payload, 3, 500, 100), body.slice(500, 100))).isTrue();
-        assertThat(passes(new BodyCheck(payload, 4, 500, 100), body.slice(500, 100))).isFalse();
-        assertThat(passes(new BodyCheck(payload, 3, 500, 100), body.slice(501, 100))).isFalse();
-        assertThat(passes(new BodyCheck(payload, 3, 500, 100), body.slice(500, 101))).isFalse();
     }
 }

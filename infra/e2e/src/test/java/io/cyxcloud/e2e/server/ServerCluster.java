@@ -373,10 +373,12 @@ final class ServerCluster implements AutoCloseable {
         }
     }
 
-    /** Stops the load, and reads back every acknowledged write. */
+    /** Stops the load, if any, and reads back every acknowledged write. */
     void finish() throws IOException, InterruptedException {
-        load().stop();
-        load().verifyAll();
+        if (load != null) {
+            load.stop();
+            load.verifyAll();
+        }
         for (Machine machine : machines) {
             for (Path output : machine.server.outputFiles()) {
                 assertThat(Files.readAllLines(output, StandardCharsets.ISO_8859_1))

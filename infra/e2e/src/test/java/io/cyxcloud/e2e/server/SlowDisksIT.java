@@ -37,6 +37,7 @@ class SlowDisksIT {
                 assertThat(medianFlushes(s3, disks, 4 << 10)).isBetween(3.0, 9.0);
                 assertThat(medianFlushes(s3, disks, 64 << 10)).isLessThanOrEqualTo(20);
             }
+            cluster.finish();
         }
     }
 

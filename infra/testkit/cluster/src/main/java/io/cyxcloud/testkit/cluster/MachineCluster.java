@@ -3,6 +3,7 @@ package io.cyxcloud.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.cli.status.StatusCommand;
+import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.machine.core.PortBlock;
@@ -141,9 +142,7 @@ public final class MachineCluster extends TestCluster {
 
     /** Takes a disk away until the result is closed, and waits until the cluster has noticed. */
     public AutoCloseable pull(Disk disk) throws IOException {
-        Path away = Files.move(disk.root(), directory().resolve("pulled-" + disk.name()));
-        // The server would format a new disk at a path that stays missing.
-        Files.createFile(disk.root());
+        Path away = BenchServer.pullDisk(disk.root());
         awaitHealthy(disks().size());
         return () ->
                 Files.move(
