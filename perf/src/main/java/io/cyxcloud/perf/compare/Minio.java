@@ -101,6 +101,8 @@ record Minio(Path program) implements Product {
         environment.put("MINIO_ROOT_USER", USER);
         environment.put("MINIO_ROOT_PASSWORD", SECRET);
         environment.put("MINIO_CI_CD", "on"); // accepts directories on the root disk
+        // In a container, a cluster would otherwise wait forever for addresses other than loopback.
+        environment.put("_MINIO_SERVER_LOCAL", endpoint.getAuthority());
 
         environment.put("MINIO_KMS_SECRET_KEY", "bench:" + SECRET);
         environment.put("MINIO_KMS_AUTO_ENCRYPTION", "on");
