@@ -170,10 +170,10 @@ class StripedChunksTest {
         cluster.faults.put(cluster.nodes.get(node).id(), fault);
     }
 
-    /** Injects a fault once the third stripe is being filled, when every node has the first. */
+    /** Injects a fault once the fourth stripe is being filled, when every node has the first. */
     private IntConsumer later(Fault fault, int... nodes) {
         return offset -> {
-            if (offset == 2 * STRIPE + 4 * ChunkPlan.SEGMENT_BYTES) {
+            if (offset == 3 * STRIPE + 4 * ChunkPlan.SEGMENT_BYTES) {
                 Arrays.stream(nodes).forEach(node -> inject(node, fault));
             }
         };
@@ -351,6 +351,22 @@ class StripedChunksTest {
     }
 
     @Test
+    void aStripeFillsDuringTheSendOfThePreviousOneAndAFailureFreesBoth() {
+        inject(4, Fault.HANGS); // so the send of the second stripe never ends
+        IntConsumer disconnect =
+                offset -> {
+                    if (offset > 2 * STRIPE + STRIPE / 2) {
+                        throw new UncheckedIOException(new IOException("the client is gone"));
+                    }
+                };
+
+        assertThatThrownBy(() -> write(body(4 * STRIPE), disconnect))
+                .hasMessageContaining("client is gone");
+
+        await().atMost(TIMEOUT).until(() -> MEMORY - path.freeBytes() == STRIPE * 14L / 10);
+    }
+
+    @Test
     void aSlowNodeCausesBackpressureAndKeepsItsShard() throws Exception {
         open(15, NEVER_MS);
         byte[] body = body(8 * STRIPE);
@@ -358,8 +374,8 @@ class StripedChunksTest {
         Thread writer = Thread.ofPlatform().start(write);
         await().atMost(TIMEOUT)
                 .until(() ->
-                        cluster.consumedPieces.get() >= 13 * 3
-                                && writer.getState() == Thread.State.TIMED_WAITING);
+                        cluster.consumedPieces.get() >= 13 * 4
+                                && writer.getState() == Thread.State.WAITING);
         assertThat(write).isNotDone();
         assertThat(MEMORY - path.freeBytes()).isLessThanOrEqualTo(4L * STRIPE * 14 / 10);
         cluster.resumeHungNodes();

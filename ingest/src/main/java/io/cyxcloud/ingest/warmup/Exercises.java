@@ -12,6 +12,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -21,14 +22,15 @@ import java.util.List;
 final class Exercises {
     private static final int VECTOR_MEGABYTES_PER_SECOND_MIN = 400;
     private static final int DIGEST_MEGABYTES_PER_SECOND_MIN = 250;
+    private static final int DATA_SHARDS_MAX = 12;
 
     private Exercises() {}
 
     /** Returns new exercises, for use by one thread. */
     static List<Exercise> create() {
         return List.of(
-                coding(10, 4, 6, 3),
-                coding(4, 2, 3, 1),
+                coding(4),
+                coding(2),
                 hashing(),
                 encryption(),
                 digest("MD5"),
@@ -36,18 +38,19 @@ final class Exercises {
     }
 
     /** Kernels have separate loops for up to two outputs, and for inputs in groups of three. */
-    private static Exercise coding(int k, int m, int otherK, int otherM) {
+    private static Exercise coding(int m) {
         int shardBytes = 2048;
-        ErasureCode[] codes = {code(k, m), code(otherK, otherM)};
-        MemorySegment[][] data = {shards(k, shardBytes), shards(otherK, shardBytes)};
-        MemorySegment[][] parity = {shards(m, shardBytes), shards(otherM, shardBytes)};
+        ErasureCode[] codes = new ErasureCode[DATA_SHARDS_MAX];
+        Arrays.setAll(codes, i -> code(i + 1, m));
+        MemorySegment[] data = shards(codes.length, shardBytes);
+        MemorySegment[] parity = shards(m, shardBytes);
         return new Exercise(
-                "RS(" + k + "," + m + ")",
+                "RS(k," + m + ")",
                 VECTOR_MEGABYTES_PER_SECOND_MIN,
                 call -> {
-                    int shape = call % 2;
-                    codes[shape].encode(data[shape], parity[shape]);
-                    return data[shape].length * shardBytes;
+                    int k = 1 + call % codes.length;
+                    codes[k - 1].encode(Arrays.copyOf(data, k), parity);
+                    return k * shardBytes;
                 });
     }
 
@@ -65,7 +68,7 @@ final class Exercises {
                 VECTOR_MEGABYTES_PER_SECOND_MIN,
                 call -> {
                     MemorySegment[] second = pieces[call % pieces.length];
-                    MultiBlake3 hashes = MultiBlake3.forWarmup(shardCount);
+                    MultiBlake3 hashes = new MultiBlake3(shardCount);
                     hashes.update(pieces[0]);
                     hashes.update(second);
                     var _ = hashes.digests();

@@ -1,7 +1,6 @@
 package io.cyxcloud.ingest.warmup;
 
 import io.cyxcloud.shardstore.hash.Jit;
-import io.cyxcloud.shardstore.hash.MultiBlake3;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
@@ -29,18 +28,19 @@ public final class KernelWarmup {
     private KernelWarmup() {}
 
     /**
-     * Makes the process hash with scalar code until the warm-up has ended. The caller must {@link
+     * Makes the process use scalar kernels until the warm-up has ended. The caller must {@link
      * #start} it later.
      */
     public static synchronized void postpone() {
         if (!started) {
-            MultiBlake3.deferVectors(true);
+            Jit.reserveVectors(THREAD);
         }
     }
 
     /** Starts the warm-up unless it was started before, and returns at once. */
     public static synchronized void start() {
         if (!started) {
+            postpone();
             THREAD.start();
             started = true;
         }
@@ -58,7 +58,7 @@ public final class KernelWarmup {
                 drill();
             }
         } finally {
-            MultiBlake3.deferVectors(false);
+            Jit.reserveVectors(null);
         }
     }
 

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores one chunk. The writer's thread encodes and hashes each stripe and sends its cells to the
+ * Stores one chunk. One thread at a time encodes and hashes each stripe and sends its cells to the
  * nodes. With the last stripe it appends the placement. Cells that are outstanding when the quorum
  * is reached, including the {@link HostQuorum}, continue in the background.
  *
@@ -466,7 +466,7 @@ final class ChunkPush {
         return pushes.clone();
     }
 
-    private static InterruptedIOException interrupted() {
+    static InterruptedIOException interrupted() {
         Thread.currentThread().interrupt();
         return new InterruptedIOException("interrupted while pushing shards");
     }

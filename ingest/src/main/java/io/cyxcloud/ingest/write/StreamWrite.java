@@ -19,14 +19,19 @@ import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Performs one stream write. The calling thread reads and encrypts segments into a stripe, and
- * hands each full stripe to the chunk's push. It does not wait for a chunk's quorum before it
- * starts the next chunk. That thread owns all state.
+ * hands each full stripe to the chunk's push, which encodes and hashes it on a second thread while
+ * the next one fills. It does not wait for a chunk's quorum before it starts the next chunk. The
+ * calling thread owns all state.
  */
 final class StreamWrite {
     private static final byte[] ZEROS = new byte[RedundancyScheme.SHARDS_MAX];
@@ -49,6 +54,9 @@ final class StreamWrite {
     private int unreservedBytes;
 
     private @Nullable Stripe stripe;
+
+    /** The send of the previous stripe. Aborting its push ends it and frees the stripe. */
+    private Future<?> sending = CompletableFuture.completedFuture(null);
 
     /**
      * Prepares a write.
@@ -137,6 +145,7 @@ final class StreamWrite {
         int chunkBytes = new ChunkGeometry(plainBytes).encryptedBytes() + tail.length;
         append(push, ZEROS, Math.floorMod(-chunkBytes, dataShards));
         append(push, tail, tail.length);
+        awaitSent();
         push.finish(takeStripe(), chunkBytes, leaseEndMs);
         chunkCount++;
     }
@@ -154,8 +163,37 @@ final class StreamWrite {
     private void append(ChunkPush push, byte[] bytes, int length) throws InterruptedIOException {
         int done = Objects.requireNonNull(stripe).append(bytes, 0, length);
         while (done < length) {
-            push.send(takeStripe());
+            send(push);
             done += nextStripe(push).append(bytes, done, length - done);
+        }
+    }
+
+    /** Sends the stripe, in the background if there is ample memory to fill another meanwhile. */
+    private void send(ChunkPush push) throws InterruptedIOException {
+        awaitSent();
+        Stripe full = takeStripe();
+        if (parts.workspace().budget().isScarce()) {
+            push.send(full);
+            return;
+        }
+        FutureTask<ChunkPush> task =
+                new FutureTask<>(() -> {
+                    push.send(full);
+                    return push;
+                });
+        Thread.startVirtualThread(task);
+        sending = task;
+    }
+
+    private void awaitSent() throws InterruptedIOException {
+        try {
+            var _ = sending.get();
+        } catch (InterruptedException e) {
+            throw ChunkPush.interrupted();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException cause
+                    ? cause
+                    : new IllegalStateException("sending a stripe failed unexpectedly", e);
         }
     }
 

@@ -121,6 +121,7 @@ final class ListenerVerticle extends VerticleBase {
             var _ = connection.close();
             return;
         }
+        BodyArrays.addTo(connection);
         ConnectionGuard guard = new ConnectionGuard(vertx, connection);
         guards.put(connection, guard);
         guard.startTimer(shared.limits().headerTimeoutMs());

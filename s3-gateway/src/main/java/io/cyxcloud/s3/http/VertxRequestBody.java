@@ -184,6 +184,7 @@ final class VertxRequestBody implements RequestBody {
             head.readBytes(window);
             into.position(into.position() + count);
             if (!head.isReadable()) {
+                BodyArrays.recycle(head);
                 buffers.remove().release();
                 creditsOwed++;
             }

@@ -27,7 +27,7 @@ public final class Coder {
      * empty without the Vector API.
      */
     public static Optional<Coder> narrow() {
-        return hasVectors() ? Optional.of(of("narrow", NarrowKernel::new)) : Optional.empty();
+        return hasVectors() ? Optional.of(ofVectors("narrow", NarrowKernel::new)) : Optional.empty();
     }
 
     /**
@@ -37,7 +37,7 @@ public final class Coder {
      */
     public static Optional<Coder> wide() {
         return hasVectors() && WideKernel.hasVectorsOf64Bytes()
-                ? Optional.of(of("wide", WideKernel::new))
+                ? Optional.of(ofVectors("wide", WideKernel::new))
                 : Optional.empty();
     }
 
@@ -47,6 +47,18 @@ public final class Coder {
                 name,
                 coefficients ->
                         new SlicedMultiplication(coefficients, kernels.apply(coefficients)));
+    }
+
+    private static Coder ofVectors(String name, Function<Coefficients, Kernel> kernels) {
+        return new Coder(
+                name,
+                coefficients -> {
+                    Multiplication scalar = scalar().prepare(coefficients);
+                    Multiplication vector = of(name, kernels).prepare(coefficients);
+                    return (inputs, outputs, offset, length, accumulate) ->
+                            (Jit.defersVectors() ? scalar : vector)
+                                    .run(inputs, outputs, offset, length, accumulate);
+                });
     }
 
     public String name() {

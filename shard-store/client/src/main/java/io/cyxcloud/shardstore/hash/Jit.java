@@ -1,8 +1,26 @@
 package io.cyxcloud.shardstore.hash;
 
-/** The abilities of this JVM's compilers, which decide between vector and scalar kernels. */
+import org.jspecify.annotations.Nullable;
+
+/** Decides between vector and scalar kernels, by the state of this JVM's compilers. Thread-safe. */
 public final class Jit {
+    private static volatile @Nullable Thread vectorThread;
+
     private Jit() {}
+
+    /**
+     * Lets only this thread run vector kernels, or all threads if it is null. Until a vector kernel
+     * is compiled, it is far slower than scalar code. This affects only speed.
+     */
+    public static void reserveVectors(@Nullable Thread warmup) {
+        vectorThread = warmup;
+    }
+
+    /** Returns whether the current thread must use scalar kernels for now. */
+    public static boolean defersVectors() {
+        Thread only = vectorThread;
+        return only != null && !only.equals(Thread.currentThread());
+    }
 
     /** Returns false under {@code -XX:TieredStopAtLevel=1} and {@code -Xint}. */
     public static boolean optimizes() {

@@ -32,7 +32,7 @@ final class LaneHasher {
     /** Chaining values, eight words each. The caller decides their order. */
     final int[] nodes = new int[NODES_MAX * CV_WORDS];
 
-    private final Compression kernel;
+    final Compression kernel;
     private final int laneCount;
     private final int[] stage;
     private final int[] message;

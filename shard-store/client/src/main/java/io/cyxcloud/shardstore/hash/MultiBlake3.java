@@ -9,6 +9,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.function.Supplier;
 
 /**
  * Computes the BLAKE3 (https://github.com/BLAKE3-team/BLAKE3-specs) of several equally long inputs
@@ -25,8 +26,6 @@ public final class MultiBlake3 {
     /** More than the shards of any code over GF(2^8). */
     public static final int INPUTS_MAX = 512;
 
-    private static volatile boolean vectorsDeferred;
-
     /** Additional concurrent threads allocate their own scratch memory, about 80 KiB each. */
     private static final ArrayBlockingQueue<LaneHasher> VECTOR_POOL = new ArrayBlockingQueue<>(16);
 
@@ -34,7 +33,7 @@ public final class MultiBlake3 {
 
     private static final MemorySegment[] NO_TAILS = {};
 
-    private final Compression kernel;
+    private final Supplier<Compression> kernels;
     private final int inputCount;
     private final int rowWords;
 
@@ -54,28 +53,16 @@ public final class MultiBlake3 {
      * @throws IllegalArgumentException unless there are 1 to {@link #INPUTS_MAX} inputs
      */
     public MultiBlake3(int inputCount) {
-        this(inputCount, vectorsDeferred ? new ScalarKernel() : Fastest.KERNEL);
+        this(inputCount, () -> Jit.defersVectors() ? new ScalarKernel() : Fastest.KERNEL);
     }
 
-    /** Creates a hasher that uses the fastest kernel even while it is deferred, to warm it up. */
-    public static MultiBlake3 forWarmup(int inputCount) {
-        return new MultiBlake3(inputCount, Fastest.KERNEL);
-    }
-
-    /**
-     * Sets whether this process's new hashers avoid the vector kernel, which is far slower than the
-     * scalar one until it is compiled. It affects only speed. Thread-safe.
-     */
-    public static void deferVectors(boolean deferred) {
-        vectorsDeferred = deferred;
-    }
-
-    MultiBlake3(int inputCount, Compression kernel) {
+    /** Creates a hasher that asks for a kernel at each update. */
+    MultiBlake3(int inputCount, Supplier<Compression> kernels) {
         if (inputCount < 1 || inputCount > INPUTS_MAX) {
             throw new IllegalArgumentException(
                     "expected 1 to " + INPUTS_MAX + " inputs, but got " + inputCount);
         }
-        this.kernel = kernel;
+        this.kernels = kernels;
         this.inputCount = inputCount;
         this.rowWords = inputCount * CV_WORDS;
     }
@@ -234,16 +221,17 @@ public final class MultiBlake3 {
     }
 
     private LaneHasher borrow() {
-        LaneHasher pooled = pool().poll();
+        Compression kernel = kernels.get();
+        LaneHasher pooled = pool(kernel).poll();
         return pooled == null ? new LaneHasher(kernel) : pooled;
     }
 
     /** Not called after a failure, because the lanes may then hold nodes that were not flushed. */
     private void release(LaneHasher lanes) {
-        var _ = pool().offer(lanes);
+        var _ = pool(lanes.kernel).offer(lanes);
     }
 
-    private ArrayBlockingQueue<LaneHasher> pool() {
+    private static ArrayBlockingQueue<LaneHasher> pool(Compression kernel) {
         return kernel instanceof ScalarKernel ? SCALAR_POOL : VECTOR_POOL;
     }
 

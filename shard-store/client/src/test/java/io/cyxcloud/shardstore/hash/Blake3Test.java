@@ -29,7 +29,7 @@ class Blake3Test {
             streaming.update(direct);
             assertThat(direct.hasRemaining()).isFalse();
             assertThat(streaming.digest().toHex()).isEqualTo(digest);
-            MultiBlake3 scalar = new MultiBlake3(1, new ScalarKernel());
+            MultiBlake3 scalar = new MultiBlake3(1, ScalarKernel::new);
             scalar.update(new MemorySegment[] {MemorySegment.ofArray(input)});
             assertThat(scalar.digests().getFirst().toHex()).isEqualTo(digest);
         }

@@ -10,6 +10,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bouncycastle.crypto.digests.Blake3Digest;
 import org.junit.jupiter.api.Test;
@@ -75,8 +76,11 @@ class MultiBlake3Test {
         List<Bytes> expected = inputs.stream().map(MultiBlake3Test::reference).toList();
         String context = "seed %d, %d inputs of %d bytes".formatted(seed, count, length);
         assertThat(Blake3.hashAll(inputs)).as(context).isEqualTo(expected);
-        for (Compression kernel : List.of(new VectorKernel(), new ScalarKernel())) {
-            MultiBlake3 hashes = new MultiBlake3(count, kernel);
+        Supplier<Compression> mixed =
+                () -> random.nextBoolean() ? new VectorKernel() : new ScalarKernel();
+        for (Supplier<Compression> kernels :
+                List.<Supplier<Compression>>of(VectorKernel::new, ScalarKernel::new, mixed)) {
+            MultiBlake3 hashes = new MultiBlake3(count, kernels);
             int done = 0;
             while (done < length) {
                 int size = Math.min(length - done, pieceBytes());
