@@ -29,12 +29,7 @@ final class Exercises {
     /** Returns new exercises, for use by one thread. */
     static List<Exercise> create() {
         return List.of(
-                coding(4),
-                coding(2),
-                hashing(),
-                encryption(),
-                digest("MD5"),
-                digest("SHA-256"));
+                coding(4), coding(2), hashing(), encryption(), digest("MD5"), digest("SHA-256"));
     }
 
     /** Kernels have separate loops for up to two outputs, and for inputs in groups of three. */

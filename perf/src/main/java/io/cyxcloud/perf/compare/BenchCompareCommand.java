@@ -24,7 +24,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
-        description = "Compare CyxCloud with an installed MinIO or Garage, or with another checkout.",
+        description =
+                "Compare CyxCloud with an installed MinIO or Garage, or with another checkout.",
         footer = {
             "Starts both servers in temporary directories and loads them in alternating turns. The"
                     + " default run takes about 10 minutes and up to 50 GB of disk space.",
@@ -78,7 +79,8 @@ public final class BenchCompareCommand implements Callable<Integer> {
     @Option(
             names = "--sync",
             paramLabel = "DIR",
-            description = "Add the workload sync: 'aws s3 sync' of this tree. Needs aws on the PATH.")
+            description =
+                    "Add the workload sync: 'aws s3 sync' of this tree. Needs aws on the PATH.")
     @Nullable Path tree;
 
     @Option(
@@ -290,7 +292,8 @@ public final class BenchCompareCommand implements Callable<Integer> {
     private Workload workload(String name) {
         if (name.equals(Workload.SYNC.name())) {
             return hasTargets() && flushMs > 0
-                    ? Workload.SYNC.expect(Workload.Metric.TIME, metadataParents.isEmpty() ? 1.5 : 1)
+                    ? Workload.SYNC.expect(
+                            Workload.Metric.TIME, metadataParents.isEmpty() ? 1.5 : 1)
                     : Workload.SYNC;
         }
         String expected = "expected sync, idle, restart or a name such as put-64kib-x8";
@@ -305,7 +308,10 @@ public final class BenchCompareCommand implements Callable<Integer> {
     private Product peer() {
         var given = spec.commandLine().getParseResult();
         require(
-                Stream.of("--minio", "--garage", "--baseline").filter(given::hasMatchedOption).count() <= 1,
+                Stream.of("--minio", "--garage", "--baseline")
+                                .filter(given::hasMatchedOption)
+                                .count()
+                        <= 1,
                 "--minio, --garage and --baseline are mutually exclusive");
         if (garage != null) {
             require(diskCount == 1 && machineCount == 1, "--garage needs --disks 1 on one machine");

@@ -148,7 +148,12 @@ record CompareReport(List<String> conditions, List<Comparison> comparisons, List
         rows.add(List.of("figure", title(), "target", "result"));
         for (Figure figure : figures) {
             String both = number(figure.subject()) + " / " + number(figure.peer());
-            rows.add(List.of(figure.name(), both, number(figure.target()), result(figure.verdict())));
+            rows.add(
+                    List.of(
+                            figure.name(),
+                            both,
+                            number(figure.target()),
+                            result(figure.verdict())));
         }
         return rows;
     }

@@ -100,7 +100,8 @@ final class Contender implements AutoCloseable {
         if (workload.verb() == Workload.Verb.GET) {
             return load.get(payload, workload.concurrency(), duration);
         }
-        long countMax = Math.min(BURST_WRITE_COUNT_MAX, BURST_WRITE_BYTES_MAX / payload.sizeBytes());
+        long countMax =
+                Math.min(BURST_WRITE_COUNT_MAX, BURST_WRITE_BYTES_MAX / payload.sizeBytes());
         requireSpace(countMax * payload.sizeBytes());
         return load.put(payload, workload.concurrency(), duration, countMax);
     }

@@ -94,7 +94,8 @@ record Minio(Path program) implements Product {
 
     private BenchServer launch(Path machine, URI endpoint, List<String> drives) throws IOException {
         String address = "--address=" + endpoint.getAuthority();
-        var builder = new ProcessBuilder(program.toString(), "server", address, "--certs-dir=certs");
+        var builder =
+                new ProcessBuilder(program.toString(), "server", address, "--certs-dir=certs");
         builder.directory(machine.toFile()).command().addAll(drives);
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(key -> key.startsWith("MINIO_"));

@@ -18,8 +18,8 @@ interface Product {
     String description() throws InterruptedException;
 
     /**
-     * Starts one server per machine in a directory, and returns once all are ready. A single machine
-     * can be started again on its data, and keeps its credentials.
+     * Starts one server per machine in a directory, and returns once all are ready. A single
+     * machine can be started again on its data, and keeps its credentials.
      *
      * @param started receives the servers, which the caller must kill even if this method fails
      */

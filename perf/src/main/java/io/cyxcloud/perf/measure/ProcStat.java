@@ -10,7 +10,8 @@ package io.cyxcloud.perf.measure;
  * @param residentPages the resident set size, in pages
  * @param threadCount the number of threads
  */
-public record ProcStat(long pid, long parentPid, long cpuTicks, long residentPages, long threadCount) {
+public record ProcStat(
+        long pid, long parentPid, long cpuTicks, long residentPages, long threadCount) {
     /** USER_HZ: 100 on every Linux architecture that runs a JVM, whatever the kernel's own HZ. */
     public static final int TICKS_PER_SECOND = 100;
 

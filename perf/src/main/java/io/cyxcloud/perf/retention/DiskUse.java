@@ -21,7 +21,8 @@ record DiskUse(long brokerBytes, long stateBytes, long nodeBytes) {
     static DiskUse measure(Path cluster) throws IOException, InterruptedException {
         try (Stream<Path> entries = Files.list(cluster)) {
             List<Disk> disks = entries.flatMap(path -> Disk.in(path).stream()).toList();
-            return new DiskUse(du(disks, Disk::log), du(disks, Disk::state), du(disks, Disk::shards));
+            return new DiskUse(
+                    du(disks, Disk::log), du(disks, Disk::state), du(disks, Disk::shards));
         }
     }
 

@@ -132,7 +132,8 @@ class ComparisonRunTest {
         assertThat(
                         progress.stream()
                                 .filter(line -> line.startsWith(PUT.name() + " round"))
-                                .map(line -> line.substring(line.indexOf("round"), line.indexOf(':'))))
+                                .map(line ->
+                                        line.substring(line.indexOf("round"), line.indexOf(':'))))
                 .containsExactly("round 1/2 A", "round 1/2 B", "round 2/2 A", "round 2/2 B");
         assertThat(results)
                 .hasSize(2)
@@ -165,7 +166,8 @@ class ComparisonRunTest {
         List<String> calls = Files.readAllLines(root.resolve("A/arguments"));
         assertThat(calls)
                 .map(line -> line.substring(0, line.indexOf(' ')))
-                .containsExactly("server", "join-token", "server", "join-token", "server", "status");
+                .containsExactly(
+                        "server", "join-token", "server", "join-token", "server", "status");
         assertThat(calls.get(4)).contains(metadata, "-0/m3 ", "-1/m3 ", "--join=@", "/m3/d4");
     }
 

@@ -43,7 +43,8 @@ public final class DoctorCommand implements Callable<Integer> {
             stopped.add(
                     Diagnosis.problem(
                             "server",
-                            "no server of this user runs" + (broker.isGiven() ? " on " + broker.data() : ""),
+                            "no server of this user runs"
+                                    + (broker.isGiven() ? " on " + broker.data() : ""),
                             "start 'cyxcloud server', run this command as the server's user, or select a cluster with --config"));
             return print(stopped);
         }

@@ -64,8 +64,9 @@ final class FlushCheck {
     static Diagnosis judge(Path directory, double medianMs, boolean hasLog) {
         String finding = String.format(Locale.ROOT, "%s takes %.1f ms", directory, medianMs);
         // Hard disks are supported, so the advice is no warning.
-String advice = ", and every write waits for its log replica. For faster small writes, give each replica an SSD with 'cyxcloud server --metadata-dir'";
-return Diagnosis.ok("flush", finding + (hasLog && medianMs >= SLOW_MS ? advice : ""));
+        String advice =
+                ", and every write waits for its log replica. For faster small writes, give each replica an SSD with 'cyxcloud server --metadata-dir'";
+        return Diagnosis.ok("flush", finding + (hasLog && medianMs >= SLOW_MS ? advice : ""));
     }
 
     private static Diagnosis failed(Path directory, String reason) {

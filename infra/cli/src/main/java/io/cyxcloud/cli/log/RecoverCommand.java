@@ -153,7 +153,8 @@ public final class RecoverCommand implements Callable<Integer> {
             }
         }
         MachineOptions options =
-                new MachineOptions(settings, forShards, forMetadata, "", "", false, System.getenv());
+                new MachineOptions(
+                        settings, forShards, forMetadata, "", "", false, System.getenv());
         try (Machine machine = Machine.open(options, this::progress, this::progress)) {
             Recovery recovery = new Recovery(disks, lost, isDamaged);
             machine.checkRecovery(recovery);

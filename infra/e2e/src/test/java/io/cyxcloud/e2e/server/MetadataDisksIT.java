@@ -26,7 +26,6 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
 /** A server with three disks gets three metadata directories. */
 @Tag("faults")
-
 class MetadataDisksIT {
     private static final String BUCKET = "moved";
     private static final int OBJECT_BYTES = 300_000;

@@ -39,9 +39,10 @@ final class JournaledLog extends UnifiedLog {
     private record Append(long number, LogOffsetMetadata end) {}
 
     private static final long EPOCH_POLL_NS = 100_000;
-private static final ScopedValue<List<CompletableFuture<?>>> EPOCH_WRITES = ScopedValue.newInstance();
+    private static final ScopedValue<List<CompletableFuture<?>>> EPOCH_WRITES =
+            ScopedValue.newInstance();
 
-private final LocalLog files;
+    private final LocalLog files;
     private final Journal journal;
     private final Runnable onDurable;
     private final boolean isUnsynced = TopicDefinition.isUnsynced(topicPartition().topic());
@@ -49,7 +50,7 @@ private final LocalLog files;
     /** The last append that is known to be durable, and all later ones. It is its own lock. */
     private final List<Append> appends = new ArrayList<>();
 
-private volatile CompletableFuture<?> epochWrite = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<?> epochWrite = CompletableFuture.completedFuture(null);
 
     /**
      * Takes over the files of a log that no partition has used yet.
@@ -89,25 +90,38 @@ private volatile CompletableFuture<?> epochWrite = CompletableFuture.completedFu
     }
 
     /**
- * Runs a change of leaders, and waits for its epoch files. Kafka would sync one after another, which adds seconds to a failover on hard disks (D463).
- */
-static void withConcurrentEpochWrites(Runnable change) {
-List<CompletableFuture<?>> writes = new ArrayList<>();
-try { ScopedValue.where(EPOCH_WRITES, writes).run(change); } finally { writes.forEach(CompletableFuture::join); }
-}
+     * Runs a change of leaders, and waits for its epoch files. Kafka would sync one after another,
+     * which adds seconds to a failover on hard disks (D463).
+     */
+    static void withConcurrentEpochWrites(Runnable change) {
+        List<CompletableFuture<?>> writes = new ArrayList<>();
+        try {
+            ScopedValue.where(EPOCH_WRITES, writes).run(change);
+        } finally {
+            writes.forEach(CompletableFuture::join);
+        }
+    }
 
-/** Kafka also calls this before each append, so no batch precedes the file with its epoch. */
-@Override
-public void assignEpochStartOffset(int epoch, long offset) {
-var _ = epochWrite.join();
-if (!EPOCH_WRITES.isBound() || latestEpoch().equals(Optional.of(epoch))) { super.assignEpochStartOffset(epoch, offset); return; }
-epochWrite = CompletableFuture.runAsync(() -> super.assignEpochStartOffset(epoch, offset), Thread.ofPlatform().daemon()::start);
-EPOCH_WRITES.get().add(epochWrite);
-// Kafka updates its cache before the file.
-while (!epochWrite.isDone() && !latestEpoch().equals(Optional.of(epoch))) { LockSupport.parkNanos(EPOCH_POLL_NS); }
-}
+    /** Kafka also calls this before each append, so no batch precedes the file with its epoch. */
+    @Override
+    public void assignEpochStartOffset(int epoch, long offset) {
+        var _ = epochWrite.join();
+        if (!EPOCH_WRITES.isBound() || latestEpoch().equals(Optional.of(epoch))) {
+            super.assignEpochStartOffset(epoch, offset);
+            return;
+        }
+        epochWrite =
+                CompletableFuture.runAsync(
+                        () -> super.assignEpochStartOffset(epoch, offset),
+                        Thread.ofPlatform().daemon()::start);
+        EPOCH_WRITES.get().add(epochWrite);
+        // Kafka updates its cache before the file.
+        while (!epochWrite.isDone() && !latestEpoch().equals(Optional.of(epoch))) {
+            LockSupport.parkNanos(EPOCH_POLL_NS);
+        }
+    }
 
-/** Kafka calls this under the log's lock after each append, and with true before it closes. */
+    /** Kafka calls this under the log's lock after each append, and with true before it closes. */
     @Override
     public void flush(boolean isClosing) {
         LogOffsetMetadata from = last().end;

@@ -1,11 +1,8 @@
 package io.cyxcloud.server.broker;
 
 import io.cyxcloud.events.log.KafkaFields;
-import io.cyxcloud.server.process.Parallel;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kafka.cluster.Partition;
@@ -29,7 +26,6 @@ import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 import scala.Option;
 import scala.Tuple2;
-import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Gives every partition of a broker a {@link JournaledLog}. Kafka 4.2.2 has no factory for logs, so
@@ -90,7 +86,9 @@ final class JournaledReplicas extends ReplicaManager {
     }
 
     @Override
-public void applyDelta(TopicsDelta delta, MetadataImage image) { JournaledLog.withConcurrentEpochWrites(() -> super.applyDelta(delta, image)); }
+    public void applyDelta(TopicsDelta delta, MetadataImage image) {
+        JournaledLog.withConcurrentEpochWrites(() -> super.applyDelta(delta, image));
+    }
 
     @Override
     public Option<Tuple2<Partition, Object>> getOrCreatePartition(

@@ -98,18 +98,27 @@ class JournaledLogTest {
     }
 
     @Test
-void aNewEpochIsVisibleAtOnceAndStoredBeforeItsFirstBatch() {
-JournaledLog.withConcurrentEpochWrites(() -> {
-log.assignEpochStartOffset(7, 1);
-other.assignEpochStartOffset(7, 1);
-assertThat(log.latestEpoch()).contains(7);
-assertThatCode(() -> log.appendAsLeader(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])), 7)).doesNotThrowAnyException();
-assertThat(directory.resolve("topic-0/leader-epoch-checkpoint")).content().endsWith("7 1\n");
-});
-assertThat(directory.resolve("topic-1/leader-epoch-checkpoint")).content().endsWith("7 1\n");
-}
+    void aNewEpochIsVisibleAtOnceAndStoredBeforeItsFirstBatch() {
+        JournaledLog.withConcurrentEpochWrites(() -> {
+            log.assignEpochStartOffset(7, 1);
+            other.assignEpochStartOffset(7, 1);
+            assertThat(log.latestEpoch()).contains(7);
+            assertThatCode(() ->
+                            log.appendAsLeader(
+                                    MemoryRecords.withRecords(
+                                            Compression.NONE, new SimpleRecord(new byte[1])),
+                                    7))
+                    .doesNotThrowAnyException();
+            assertThat(directory.resolve("topic-0/leader-epoch-checkpoint"))
+                    .content()
+                    .endsWith("7 1\n");
+        });
+        assertThat(directory.resolve("topic-1/leader-epoch-checkpoint"))
+                .content()
+                .endsWith("7 1\n");
+    }
 
-@Test
+    @Test
     void aFollowerSyncsBeforeItConfirmsOrCommits() throws IOException {
         append(log, 100);
         assertThatThrownBy(() -> log.appendAsFollower(MemoryRecords.EMPTY, 0))

@@ -27,7 +27,9 @@ public final class Coder {
      * empty without the Vector API.
      */
     public static Optional<Coder> narrow() {
-        return hasVectors() ? Optional.of(ofVectors("narrow", NarrowKernel::new)) : Optional.empty();
+        return hasVectors()
+                ? Optional.of(ofVectors("narrow", NarrowKernel::new))
+                : Optional.empty();
     }
 
     /**

@@ -36,8 +36,8 @@ import java.util.function.Supplier;
 /**
  * Serves shard requests from the node's disks. Methods are called on event loops, so disk reads run
  * on a small thread pool and fail with BUSY when its queue is full. A read that finds a shard
- * missing or corrupt also reports it to the event log. Only gateways serve clients, so the reads
- * of other roles have a pool of their own, and yield.
+ * missing or corrupt also reports it to the event log. Only gateways serve clients, so the reads of
+ * other roles have a pool of their own, and yield.
  */
 final class DiskShardHandler implements ShardHandler, AutoCloseable {
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
@@ -150,19 +150,21 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     public CompletableFuture<ShardSlice> get(
             PeerIdentity from, ShardId id, int offset, int lengthBytes) {
         long startNs = System.nanoTime();
-        return readData(from, () -> {
-            try {
-                ShardSlice slice = disks.read(id, offset, lengthBytes);
-                if (from.role() == PeerRole.GATEWAY) {
-                    gatewayReads.record(System.nanoTime() - startNs);
-                    gatewayReadBytes.add(lengthBytes);
-                }
-                return slice;
-            } catch (ShardException e) {
-                report(from, id, e);
-                throw e;
-            }
-        });
+        return readData(
+                from,
+                () -> {
+                    try {
+                        ShardSlice slice = disks.read(id, offset, lengthBytes);
+                        if (from.role() == PeerRole.GATEWAY) {
+                            gatewayReads.record(System.nanoTime() - startNs);
+                            gatewayReadBytes.add(lengthBytes);
+                        }
+                        return slice;
+                    } catch (ShardException e) {
+                        report(from, id, e);
+                        throw e;
+                    }
+                });
     }
 
     /** Returns the latencies of gateway reads since the last call, including queue time. */
@@ -195,14 +197,16 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
 
     @Override
     public CompletableFuture<ShardStat> verify(PeerIdentity from, ShardId id) {
-        return readData(from, () -> {
-            try {
-                return disks.verify(id);
-            } catch (ShardException e) {
-                report(from, id, e);
-                throw e;
-            }
-        });
+        return readData(
+                from,
+                () -> {
+                    try {
+                        return disks.verify(id);
+                    } catch (ShardException e) {
+                        report(from, id, e);
+                        throw e;
+                    }
+                });
     }
 
     @Override
@@ -286,8 +290,10 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
         readers.shutdown();
         backgroundReaders.shutdown();
         try {
-            var _ = readers.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)
-                    && backgroundReaders.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
+            var _ =
+                    readers.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)
+                            && backgroundReaders.awaitTermination(
+                                    CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

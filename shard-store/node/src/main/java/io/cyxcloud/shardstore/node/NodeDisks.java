@@ -89,12 +89,17 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     }
 
     private static NodeDisk open(
-            Path directory, StorageNodeConfig config, ShardEventSink facts, InstantSource clock, RequestPriority priority) {
+            Path directory,
+            StorageNodeConfig config,
+            ShardEventSink facts,
+            InstantSource clock,
+            RequestPriority priority) {
         ShardPublisher publisher =
                 new ShardPublisher(
                         config.id(), facts, clock, config.limits().unpublishedCountMax());
         ShardEngine engine =
-                ShardEngine.open(directory, engineConfigFor(directory, config), publisher, clock, priority);
+                ShardEngine.open(
+                        directory, engineConfigFor(directory, config), publisher, clock, priority);
         return new NodeDisk(directory, engine, publisher);
     }
 

@@ -215,7 +215,8 @@ final class StorageNodeTest {
         var queued = listener.handler.get(repair, shard(1), 0, 1);
         try {
             var request = listener.handler.get(GATEWAY, shard(1), 0, 1);
-            assertThat(request.thenApply(slice -> slice.blocks().release())).succeedsWithin(TIMEOUT);
+            assertThat(request.thenApply(slice -> slice.blocks().release()))
+                    .succeedsWithin(TIMEOUT);
             assertThat(queued).isNotDone();
         } finally {
             released.complete(null);

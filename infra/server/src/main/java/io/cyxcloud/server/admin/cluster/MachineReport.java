@@ -20,7 +20,8 @@ public record MachineReport(
         int peerPort,
         List<DiskRow> disks) {
     /** A disk, as its machine last reported it. */
-    public record DiskRow(String name, String state, boolean logReplica, boolean metadataOnly, String path) {}
+    public record DiskRow(
+            String name, String state, boolean logReplica, boolean metadataOnly, String path) {}
 
     static MachineReport of(MachineEntry machine, boolean responding) {
         return new MachineReport(

@@ -40,7 +40,10 @@ record Member(Roster roster, MachineEntry machine, @Nullable DiskEntry disk) {
     }
 
     List<NodeId> nodes() {
-        return disks().stream().filter(one -> !one.metadataOnly()).map(one -> machine.nameOf(one).node()).toList();
+        return disks().stream()
+                .filter(one -> !one.metadataOnly())
+                .map(one -> machine.nameOf(one).node())
+                .toList();
     }
 
     boolean isDraining() {
@@ -136,8 +139,10 @@ record Member(Roster roster, MachineEntry machine, @Nullable DiskEntry disk) {
                 throw new OperatorException(
                         name() + " is the last machine in service: add another one first");
             }
-        } else if ((disk.metadataOnly() ? machine.memberDisks() : machine.shardDisks()).stream()
-                .noneMatch(other -> !other.equals(disk) && other.state() == DiskState.ACTIVE)) {
+        } else if ((disk.metadataOnly() ? machine.memberDisks() : machine.shardDisks())
+                .stream()
+                        .noneMatch(other ->
+                                !other.equals(disk) && other.state() == DiskState.ACTIVE)) {
             throw new OperatorException(
                     "%s is the last disk in service on %s: add a disk, or name the machine instead"
                             .formatted(name(), machine.name()));

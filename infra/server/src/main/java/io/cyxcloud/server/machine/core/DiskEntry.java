@@ -44,11 +44,21 @@ public record DiskEntry(
     public DiskEntry withState(DiskState next) {
         return state == DiskState.RETIRED
                 ? this
-                : new DiskEntry(number, id, next, fileSystem, path, mountPoint, logSlot, logStamp, metadataOnly);
+                : new DiskEntry(
+                        number,
+                        id,
+                        next,
+                        fileSystem,
+                        path,
+                        mountPoint,
+                        logSlot,
+                        logStamp,
+                        metadataOnly);
     }
 
     public DiskEntry withLogSlot(int slot) {
-        return new DiskEntry(number, id, state, fileSystem, path, mountPoint, slot, logStamp, metadataOnly);
+        return new DiskEntry(
+                number, id, state, fileSystem, path, mountPoint, slot, logStamp, metadataOnly);
     }
 
     /** Returns the entry with a higher stamp. A lower one has no effect. */
@@ -67,6 +77,14 @@ public record DiskEntry(
 
     public DiskEntry withLocation(String newFileSystem, String newPath, String newMountPoint) {
         return new DiskEntry(
-                number, id, state, newFileSystem, newPath, newMountPoint, logSlot, logStamp, metadataOnly);
+                number,
+                id,
+                state,
+                newFileSystem,
+                newPath,
+                newMountPoint,
+                logSlot,
+                logStamp,
+                metadataOnly);
     }
 }

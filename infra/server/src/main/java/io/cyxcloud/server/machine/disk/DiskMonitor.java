@@ -137,7 +137,7 @@ final class DiskMonitor {
      * @param patience how long to wait for each, before its result is left to the next round
      */
     void runRound(Duration patience, DiskSet.LogUse log) throws IOException, InterruptedException {
-long writeMark = log.writeMark();
+        long writeMark = log.writeMark();
         boolean syncs =
                 round < WritePace.QUICK_SYNCS
                         || round
@@ -213,8 +213,10 @@ long writeMark = log.writeMark();
         // A slow disk is better than none: it leaves only if the cluster has all the others.
         List<DiskEntry> all = machines.stream().flatMap(one -> one.memberDisks().stream()).toList();
         boolean isDispensable =
-                (machines.size() == 1 ? comparableTo(bay).count() : machines.size()) >= REDUNDANT_COUNT
-                        && all.stream().allMatch(disk -> disk.state().isWorking()) && !log.indispensable().contains(bay.disk().orElseThrow().name());
+                (machines.size() == 1 ? comparableTo(bay).count() : machines.size())
+                                >= REDUNDANT_COUNT
+                        && all.stream().allMatch(disk -> disk.state().isWorking())
+                        && !log.indispensable().contains(bay.disk().orElseThrow().name());
         if (bay.pace().hangs(others, isSole ? SOLE_DISK_ROUNDS : HOST_STALL_ROUNDS)) {
             bay.stall();
             remove(bay, "it does not respond");
@@ -359,7 +361,9 @@ long writeMark = log.writeMark();
      */
     private Optional<Bay> sharingWithMetadata(Bay bay, Mount mount) {
         List<Bay> sharing =
-                filled().stream().filter(one -> fileSystem(one).equals(mount.fileSystem())).toList();
+                filled().stream()
+                        .filter(one -> fileSystem(one).equals(mount.fileSystem()))
+                        .toList();
         return sharing.stream()
                 .filter(_ -> sharing.size() < filled().size())
                 .filter(other -> bay.metadataOnly() || other.metadataOnly())

@@ -27,7 +27,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -86,7 +85,8 @@ public final class DiskSet implements AutoCloseable {
      * @param metadataDirectories further disks, which hold no shards
      * @throws OperatorException if a directory is foreign or in use, or they do not belong together
      */
-    public static DiskSet open(List<Path> directories, List<Path> metadataDirectories) throws IOException {
+    public static DiskSet open(List<Path> directories, List<Path> metadataDirectories)
+            throws IOException {
         DiskSet disks = new DiskSet();
         try {
             disks.inspect(
@@ -124,7 +124,8 @@ public final class DiskSet implements AutoCloseable {
         }
         DiskChecks.requireSeparate(realPaths);
         identity = DiskChecks.requireOneMachine(inspections);
-        inspections.forEach((path, inspection) -> found.put(new Bay(path, paths.indexOf(path) >= shardDiskCount, calls), inspection));
+        inspections.forEach((path, inspection) ->
+                found.put(new Bay(path, paths.indexOf(path) >= shardDiskCount, calls), inspection));
         for (Map.Entry<Bay, Inspection> entry : found.entrySet()) {
             if (entry.getValue() instanceof Inspection.Formatted) {
                 try {
@@ -316,14 +317,14 @@ public final class DiskSet implements AutoCloseable {
     }
 
     /**
- * How the log uses the disks.
- *
- * @param writeMark stays the same only while the log is idle, in which case probes rarely sync
- * @param indispensable the disks without which it would stop, however slow they are
- */
-public record LogUse(long writeMark, Set<DiskName> indispensable) {}
+     * How the log uses the disks.
+     *
+     * @param writeMark stays the same only while the log is idle, in which case probes rarely sync
+     * @param indispensable the disks without which it would stop, however slow they are
+     */
+    public record LogUse(long writeMark, Set<DiskName> indispensable) {}
 
-/**
+    /**
      * Starts to detect failed, returning and replaced disks.
      *
      * @param eachRound runs about once a second, on the thread that calls the listeners

@@ -200,10 +200,18 @@ public final class LogReplicas implements AutoCloseable {
     }
 
     /** Returns what the disks' monitor must know of the log. Does not block. */
-public DiskSet.LogUse use() {
-Set<Integer> voters = latest.map(LogState::voters).filter(all -> all.size() < LogLayout.REPLICAS_MAX).orElse(Set.of());
-return new DiskSet.LogUse(servers().mapToLong(ReplicaServer::syncMark).reduce(Long::sum).orElseGet(System::nanoTime), voters.stream().map(BrokerIds::disk).collect(Collectors.toSet()));
-}
+    public DiskSet.LogUse use() {
+        Set<Integer> voters =
+                latest.map(LogState::voters)
+                        .filter(all -> all.size() < LogLayout.REPLICAS_MAX)
+                        .orElse(Set.of());
+        return new DiskSet.LogUse(
+                servers()
+                        .mapToLong(ReplicaServer::syncMark)
+                        .reduce(Long::sum)
+                        .orElseGet(System::nanoTime),
+                voters.stream().map(BrokerIds::disk).collect(Collectors.toSet()));
+    }
 
     /** Returns the disks whose replica is serving. Does not block. */
     public Set<Disk> servingDisks() {

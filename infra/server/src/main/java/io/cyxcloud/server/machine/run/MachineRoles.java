@@ -118,7 +118,8 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
             hasRejoined = false;
         }
         List<Disk> healthy = isExcluded ? List.of() : disks.forShards();
-        Optional<Disk> state = stateDisk.choose(disks.healthy(), disks.forMetadata()).filter(_ -> !isExcluded);
+        Optional<Disk> state =
+                stateDisk.choose(disks.healthy(), disks.forMetadata()).filter(_ -> !isExcluded);
         int standbys = plan.standbys();
         keeper(RoleKind.PLACEMENT)
                 .want(
@@ -230,10 +231,12 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
         // The purge waits for a returned disk's shards only once its node is back in the map.
         List<Disk> working =
                 disks.healthy().stream()
-                        .filter(disk -> disks.isMetadataOnly(disk) ||
-                                map.node(disk.name().node())
-                                        .filter(node -> !node.hasAdminState(AdminStateKind.REMOVED))
-                                        .isPresent())
+                        .filter(disk ->
+                                disks.isMetadataOnly(disk)
+                                        || map.node(disk.name().node())
+                                                .filter(node ->
+                                                        !node.hasAdminState(AdminStateKind.REMOVED))
+                                                .isPresent())
                         .toList();
         return StaleCopies.find(roster.self(), working, log.servingDisks(), state);
     }

@@ -23,7 +23,8 @@ class RosterTest {
     private static final Roster TWO = Roster.of(new UUID(1, 1), machine(1)).withMachine(machine(2));
 
     private static DiskEntry disk(int number, String path) {
-        return new DiskEntry(number, new UUID(2, number), DiskState.ACTIVE, "fs", path, "/", -1, 0, false);
+        return new DiskEntry(
+                number, new UUID(2, number), DiskState.ACTIVE, "fs", path, "/", -1, 0, false);
     }
 
     private static MachineEntry machine(int number) {

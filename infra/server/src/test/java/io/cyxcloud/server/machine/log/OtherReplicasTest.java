@@ -61,7 +61,8 @@ class OtherReplicasTest {
                                     "",
                                     "",
                                     number - 1,
-                                    1, false));
+                                    1,
+                                    false));
             Path identity =
                     Files.createDirectory(directory.resolve(name.toString()))
                             .resolve("meta.properties");

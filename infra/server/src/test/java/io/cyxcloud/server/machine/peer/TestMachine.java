@@ -96,9 +96,8 @@ final class TestMachine implements AutoCloseable, Departures {
         close();
         disks =
                 DiskSet.open(
-                        List.of(
-                                Files.createDirectories(disk(1)),
-                                Files.createDirectories(disk(2))), List.of());
+                        List.of(Files.createDirectories(disk(1)), Files.createDirectories(disk(2))),
+                        List.of());
         UUID id = disks().reserveMachineId(List.of());
         run = RunDirectory.create(Map.of("RUNTIME_DIRECTORY", home.resolve("run").toString()), id);
         return id;

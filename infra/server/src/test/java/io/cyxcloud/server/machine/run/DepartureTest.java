@@ -114,7 +114,15 @@ class DepartureTest implements Departure.Parts {
                 MachineEntry.of(2, UUID.randomUUID(), "127.29.2.2", new PortBlock(1), 80)
                         .withDisk(
                                 new DiskEntry(
-                                        1, UUID.randomUUID(), DiskState.ACTIVE, "", "", "", 0, 0, false));
+                                        1,
+                                        UUID.randomUUID(),
+                                        DiskState.ACTIVE,
+                                        "",
+                                        "",
+                                        "",
+                                        0,
+                                        0,
+                                        false));
         files.roster().update(roster -> roster.withMachine(other.withState(MachineState.REMOVED)));
         assertThat(before.isCurrent()).isFalse();
 

@@ -61,7 +61,8 @@ class RecoveryTest {
                                             "",
                                             "",
                                             0,
-                                            0, false));
+                                            0,
+                                            false));
             Roster two = files.roster().update(roster -> roster.withMachine(other));
             assertRefused(files, List.of("m1-d1"), "add '--lost m2-d1'");
             assertThat(recovery(files, List.of("m1-d1", "m2-d1")).declare(two).removedNames())

@@ -93,7 +93,8 @@ class ResumeTest {
             int disk = machine.nextDiskNumber();
             machine =
                     machine.withDisk(
-                            new DiskEntry(disk, new UUID(number, disk), state, "", "", "", -1, 0, false));
+                            new DiskEntry(
+                                    disk, new UUID(number, disk), state, "", "", "", -1, 0, false));
         }
         return machine;
     }

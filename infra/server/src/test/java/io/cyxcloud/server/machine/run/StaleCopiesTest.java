@@ -53,7 +53,8 @@ class StaleCopiesTest {
     }
 
     private static DiskEntry entry(Disk disk, DiskState state) {
-        return new DiskEntry(disk.number(), disk.id(), state, "", "", "", DiskEntry.NO_LOG_SLOT, 0, false);
+        return new DiskEntry(
+                disk.number(), disk.id(), state, "", "", "", DiskEntry.NO_LOG_SLOT, 0, false);
     }
 
     @Test

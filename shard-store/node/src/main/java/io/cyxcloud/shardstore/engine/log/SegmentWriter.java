@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>A streamed record is therefore never torn, wherever it lies in the log, and an unfinished one
- * is padding. Space is preallocated so that syncs need no block allocation. The file ends at
- * most one batch after the start of the last append, so recovery knows which tail may be torn.
+ * is padding. Space is preallocated so that syncs need no block allocation. The file ends at most
+ * one batch after the start of the last append, so recovery knows which tail may be torn.
  */
 public final class SegmentWriter implements AutoCloseable {
     /** Receives the size of a segment, including its reservations. */

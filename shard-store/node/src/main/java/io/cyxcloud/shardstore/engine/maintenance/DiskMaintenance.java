@@ -26,8 +26,8 @@ public final class DiskMaintenance {
     private static final double NANOS = 1e9;
 
     /**
-     * Scrubbing starts after this fraction of its period. It takes whole steps on credit, so
-     * it would otherwise hash the first shard on every disk while the process is still cold.
+     * Scrubbing starts after this fraction of its period. It takes whole steps on credit, so it
+     * would otherwise hash the first shard on every disk while the process is still cold.
      */
     private static final int SCRUB_DELAY_DIVISOR = 1_000;
 

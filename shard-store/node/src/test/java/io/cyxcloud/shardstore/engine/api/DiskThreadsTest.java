@@ -17,13 +17,14 @@ final class DiskThreadsTest {
         CompletableFuture<Void> thawed = new CompletableFuture<>();
         try (var disks = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int disk = 0; disk < 50; disk++) {
-                var _ = disks.submit(() -> {
-                    DiskThreads.run(() -> {
-                        started.add(Thread.currentThread());
-                        thawed.join();
-                    });
-                    return true;
-                });
+                var _ =
+                        disks.submit(() -> {
+                            DiskThreads.run(() -> {
+                                started.add(Thread.currentThread());
+                                thawed.join();
+                            });
+                            return true;
+                        });
             }
             try {
                 await().until(() -> started.size() == 50);

@@ -72,9 +72,11 @@ public final class LogLayout {
 
     /**
      * Orders a partition's replicas so that the preferred leaders are spread over the machines. On
-     * one machine, a single leader needs fewer requests and syncs (D460). Metadata disks come first.
+     * one machine, a single leader needs fewer requests and syncs (D460). Metadata disks come
+     * first.
      */
-    public static List<Integer> assignment(Collection<Integer> replicas, int partition, Roster roster) {
+    public static List<Integer> assignment(
+            Collection<Integer> replicas, int partition, Roster roster) {
         List<Integer> ordered = new ArrayList<>(new TreeSet<>(replicas));
         Collections.rotate(ordered, machineCount(replicas) > 1 ? -partition : 0);
         ordered.sort(Comparator.comparing(id -> !isOnMetadataDisk(roster, id)));

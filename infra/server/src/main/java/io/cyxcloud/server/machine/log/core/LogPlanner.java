@@ -39,7 +39,8 @@ public final class LogPlanner {
         return steps;
     }
 
-    private static List<LogStep> plan(Topic topic, LogState log, Set<Integer> target, Roster roster) {
+    private static List<LogStep> plan(
+            Topic topic, LogState log, Set<Integer> target, Roster roster) {
         // A configuration change makes Kafka forget which stopped replicas may become leader.
         if (!topic.partitions().stream().allMatch(Partition::hasLeader)) {
             return List.of();
@@ -58,7 +59,8 @@ public final class LogPlanner {
                 .toList();
     }
 
-    private static Optional<LogStep> plan(String topic, Partition partition, Set<Integer> next, Roster roster) {
+    private static Optional<LogStep> plan(
+            String topic, Partition partition, Set<Integer> next, Roster roster) {
         if (partition.destination().equals(next)) {
             return Optional.empty();
         }

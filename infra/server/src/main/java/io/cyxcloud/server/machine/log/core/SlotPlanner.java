@@ -51,7 +51,8 @@ public final class SlotPlanner {
         Set<Integer> needed = disks(number, log.stream().flatMap(state -> needed(state, roster)));
         Set<Integer> registered =
                 disks(number, log.stream().flatMap(state -> state.brokers().keySet().stream()));
-        Set<Integer> wanted = wanted(machine, count(roster, machine, local, log), local, needed, log.isPresent());
+        Set<Integer> wanted =
+                wanted(machine, count(roster, machine, local, log), local, needed, log.isPresent());
         TreeSet<Integer> free =
                 IntStream.range(0, machine.logSlotCount())
                         .boxed()

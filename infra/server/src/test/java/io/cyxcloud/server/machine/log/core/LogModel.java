@@ -86,7 +86,8 @@ final class LogModel {
                                             "",
                                             "",
                                             -1,
-                                            0, metadataOnly));
+                                            0,
+                                            metadataOnly));
                         });
     }
 

@@ -185,7 +185,8 @@ class LogPlannerTest {
         if (random.nextInt(3) == 0) {
             model.addMachine();
         } else {
-            model.addDisk(active.get(random.nextInt(active.size())).machine(), random.nextInt(3) == 0);
+            model.addDisk(
+                    active.get(random.nextInt(active.size())).machine(), random.nextInt(3) == 0);
         }
     }
 
