@@ -111,6 +111,7 @@ public final class FoldClients extends StreamsClients implements SourceSeek {
     }
 
     /** Kafka Streams opens one task after another, and each store waits for a dozen syncs. */
+    @SuppressWarnings("EnumOrdinal") // sub-topologies are numbered in this order
     private void prepareStore(TopicPartition input) {
         for (AggregateKind kind : AggregateKind.values()) {
             if (kind.inputs().getFirst().equals(input.topic())) {

@@ -13,7 +13,7 @@ class CommitPaceTest {
 
     private final CommitPace pace = new CommitPace(0);
     private final AtomicBoolean requested = new AtomicBoolean();
-    private final Runnable request = () -> requested.set(true);
+    private final Runnable request = this::requestCommit;
 
     @Test
     void waitsForAPauseBetweenObjectCommands() {
@@ -42,6 +42,10 @@ class CommitPaceTest {
         pace.onChange(AggregateKind.BUCKETS, request, 0);
         pace.cancel(request);
         assertThat(commitsAt(INTERVAL_NS)).isFalse();
+    }
+
+    private void requestCommit() {
+        requested.set(true);
     }
 
     private boolean commitsAt(long nowNs) {

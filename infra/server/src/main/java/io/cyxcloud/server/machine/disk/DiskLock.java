@@ -90,9 +90,10 @@ final class DiskLock implements AutoCloseable {
 
     /** Blocks on a frozen file system and fails on a read-only one, but causes no I/O. */
     void checkWritable() throws IOException {
-        Path absent = file.resolveSibling(FILE_NAME + ".absent");
+        Path absent = file.resolveSibling(".probe-source");
         try {
-            Files.move(absent, absent, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(
+                    absent, file.resolveSibling(".probe-target"), StandardCopyOption.ATOMIC_MOVE);
         } catch (NoSuchFileException _) {
             // Linux takes write access to the file system before it looks for the file.
         }

@@ -293,7 +293,10 @@ class ReplicaRecoveryTest {
         }
         recover(survivors.getFirst(), survivors);
         assertThat(survivors.getFirst().records(HEARTBEATS).buffer())
-                .isEqualTo(original.get(HEARTBEATS).buffer().limit(position(HEARTBEATS, torn)));
+                .isEqualTo(
+                        requireNonNull(original.get(HEARTBEATS))
+                                .buffer()
+                                .limit(position(HEARTBEATS, torn)));
     }
 
     @Test
