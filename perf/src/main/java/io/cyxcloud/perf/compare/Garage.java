@@ -21,6 +21,7 @@ record Garage(Path program) implements Product {
     private static final String ACCESS_KEY = "GK" + "0".repeat(24);
     private static final String SECRET = HexFormat.of().formatHex(Product.randomKey());
 
+    @SuppressWarnings("InlineFormatString") // a whole file
     private static final String CONFIGURATION =
             """
             metadata_dir = "d1/metadata"
