@@ -1,8 +1,9 @@
 package io.cyxcloud.placement.runtime;
 
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.Set;
+import java.util.WeakHashMap;
 
 /**
  * Chooses when a stream thread commits ahead of Kafka Streams' interval (D461). A commit holds up
@@ -21,7 +22,9 @@ public final class CommitPace {
     private static final ThreadLocal<CommitPace> OWN =
             ThreadLocal.withInitial(() -> new CommitPace(System.nanoTime()));
 
-    private final Set<Runnable> requests = new HashSet<>();
+    /** Weak, because a thread that drives processors without Kafka Streams never commits. */
+    private final Set<Runnable> requests = Collections.newSetFromMap(new WeakHashMap<>());
+
     private long committedNs;
     private long commandNs;
     private boolean isUrgent;
