@@ -7,6 +7,8 @@ import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The checksums of the references and releases that an object partition's commands imply, one for
@@ -31,14 +33,19 @@ final class SentReferences {
 
     /** Adds the events of one command; call it with the command's other writes. */
     void add(List<StreamEvent> events) {
+        // The receiver's rule must apply here too: one command may imply the same event twice.
+        Map<Integer, ReferenceChecksum> added = new TreeMap<>();
         for (StreamEvent event : events) {
             if (event instanceof StreamEvent.ForStream ofStream) {
                 int to = RecordKeys.partition(RecordKeys.ofStream(ofStream.stream()), sums.length);
-                sums[to] += ReferenceChecksum.hash(ofStream);
-                rows.putBytes(
-                        StoreKeys.referenceChecksum(to),
-                        ByteBuffer.allocate(Long.BYTES).putLong(sums[to]).array());
+                added.put(to, added.getOrDefault(to, ReferenceChecksum.EMPTY).add(ofStream));
             }
         }
+        added.forEach((to, checksum) -> {
+            sums[to] += checksum.sum();
+            rows.putBytes(
+                    StoreKeys.referenceChecksum(to),
+                    ByteBuffer.allocate(Long.BYTES).putLong(sums[to]).array());
+        });
     }
 }
