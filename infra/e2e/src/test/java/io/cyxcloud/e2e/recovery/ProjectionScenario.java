@@ -110,6 +110,24 @@ final class ProjectionScenario {
         assertThat(command("reset", "--data", data.toString())).contains("the tables are empty");
     }
 
+    /**
+     * Puts the tables ahead of the heartbeats, as a crash can, and waits until they follow again.
+     */
+    void loseHeartbeats() throws SQLException {
+        String where = " where topic = 'cyx.heartbeats'";
+        assertThat(
+                        query(
+                                "update projection_positions set next_offset = 1e9"
+                                        + where
+                                        + " returning 1"))
+                .hasSize(1);
+        Awaitility.await("the projection continues")
+                .atMost(CATCH_UP_TIMEOUT)
+                .until(
+                        () -> query("select next_offset < 1e9 from projection_positions" + where),
+                        List.of("t")::equals);
+    }
+
     void awaitNoLag() {
         Awaitility.await("no lag")
                 .atMost(CATCH_UP_TIMEOUT)

@@ -82,6 +82,7 @@ class StateLossIT {
             tables.awaitObjects("state", written);
             tables.runExampleQueries();
             tables.runExampleConsumer();
+            tables.loseHeartbeats();
             tables.resetTables();
             assertReplayMatchesLiveState(data, directory);
             assertReplayToTimeMatches(data, directory, then, digestsThen);

@@ -118,13 +118,14 @@ final class ProjectionLogReader implements AutoCloseable {
         initialEndOffsets = reader.endOffsets(positions.keySet());
         Map<TopicPartition, Long> starts = new HashMap<>();
         positions.forEach((partition, position) -> {
-            if (position > initialEndOffsets.getOrDefault(partition, 0L)) {
+            long end = initialEndOffsets.getOrDefault(partition, 0L);
+            if (position > end && !mayLoseTail(partition)) {
                 throw gap(partition, position, "the log ends before that offset", null);
             }
             starts.put(
                     partition,
                     position > 0 || mustBeComplete(partition)
-                            ? position
+                            ? Math.min(position, end)
                             : firstUseful(partition, accessLogSinceMs));
         });
         reader.seek(starts);
@@ -142,9 +143,8 @@ final class ProjectionLogReader implements AutoCloseable {
 
     /** Returns the next batch, which may be empty. Blocks for up to half a second. */
     ProjectionBatch read() {
-        ConsumerRecords<byte[], byte[]> records;
         try {
-            records = reader.nextBatch();
+            return fold(reader.nextBatch());
         } catch (LogGapException e) {
             if (!Baselines.findAfter(kafka, ProjectedTopics.STATE, nextOffsets)
                     .partitions()
@@ -157,12 +157,18 @@ final class ProjectionLogReader implements AutoCloseable {
                     e);
         } catch (OffsetOutOfRangeException e) {
             TopicPartition partition = e.offsetOutOfRangePartitions().keySet().iterator().next();
+            if (mayLoseTail(partition)) {
+                throw e; // The restart seeks again.
+            }
             throw gap(
                     partition,
                     nextOffsets.getOrDefault(partition, 0L),
                     "the log no longer contains that offset",
                     e);
         }
+    }
+
+    private ProjectionBatch fold(ConsumerRecords<byte[], byte[]> records) {
         Map<TopicPartition, OffsetAdvance> steps = new HashMap<>();
         for (TopicPartition partition : reader.assignment()) {
             long from = nextOffsets.getOrDefault(partition, 0L);
@@ -198,6 +204,11 @@ final class ProjectionLogReader implements AutoCloseable {
 
     private static long latestMs(List<ConsumerRecord<byte[], byte[]>> records) {
         return records.isEmpty() ? 0 : records.getLast().timestamp();
+    }
+
+    /** A crash can lose heartbeats that were already read (D462), and later ones replace them. */
+    private static boolean mayLoseTail(TopicPartition partition) {
+        return partition.topic().equals(Topics.HEARTBEATS.name());
     }
 
     /** Other topics fill tables of recent events, or have their whole state in the last record. */
