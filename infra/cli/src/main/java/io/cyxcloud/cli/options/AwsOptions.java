@@ -81,8 +81,8 @@ final class AwsOptions {
                 cluster.server()
                         .orElseThrow(() ->
                                 new OperatorException(
-                                        "no endpoint specified: set --endpoint or AWS_ENDPOINT_URL, or use"
-                                                + " --data for a local cluster"));
+                                        "no local server is running or selected. Start 'cyxcloud server', or select"
+                                                + " an endpoint with --endpoint or AWS_ENDPOINT_URL"));
         return local(URI.create(server.info().endpoint()), keyIn(server.run().credentials()));
     }
 

@@ -1,14 +1,17 @@
 package io.cyxcloud.e2e.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.perf.compare.DeviceWork;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +25,7 @@ class SlowDisksIT {
     private static final int PUT_COUNT = 101;
 
     @Test
-    void aPutFlushesEveryReplicaAndLittleElse(@TempDir Path directory) throws Exception {
+    void aPutFlushesLittleAndAnIdleServerRests(@TempDir Path directory) throws Exception {
         try (ServerCluster cluster = ServerCluster.onImages(directory)) {
             ServerCluster.Machine machine = cluster.foundOnSlowDisks(4, FLUSH_MS);
             List<Path> disks = machine.server().disks();
@@ -37,8 +40,21 @@ class SlowDisksIT {
                 assertThat(medianFlushes(s3, disks, 4 << 10)).isBetween(3.0, 9.0);
                 assertThat(medianFlushes(s3, disks, 64 << 10)).isLessThanOrEqualTo(20);
             }
+            awaitRest(disks);
             cluster.finish();
         }
+    }
+
+    /** A write of any kind would make ext4 flush within five seconds. */
+    private static void awaitRest(List<Path> disks) throws IOException {
+        var last = new AtomicReference<>(DeviceWork.read(disks));
+        await("a time without flushes")
+                .atMost(Duration.ofMinutes(3))
+                .during(Duration.ofSeconds(12))
+                .until(() -> {
+                    DeviceWork now = DeviceWork.read(disks);
+                    return now.minus(last.getAndSet(now)).flushes() == 0;
+                });
     }
 
     /** The mean would depend on the host's speed, because periodic work is spread over the PUTs. */

@@ -170,6 +170,9 @@ final class Journal implements AutoCloseable {
         }
         List<Extent> extents = new ArrayList<>();
         for (Map.Entry<FileRecords, Range> entry : group.entrySet()) {
+            if (entry.getKey().channel() instanceof WriteBehindChannel deferred) {
+                deferred.drain(); // peers and the scrub expect durable records in the file
+            }
             Range range = entry.getValue();
             File segment = entry.getKey().file();
             String name = segment.getParentFile().getName() + "/" + segment.getName();

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.storage.internals.log.LocalLog;
@@ -132,6 +133,9 @@ final class JournaledLog extends UnifiedLog {
             markDurable();
             return;
         }
+        if (isUnsynced) {
+            deferWrites();
+        }
         files.markFlushed(lastDurable().end.messageOffset); // its checkpoint reveals a lost tail
         synchronized (appends) {
             appends.add(new Append(journal.add(file(), position), logEndOffsetMetadata()));
@@ -221,6 +225,14 @@ final class JournaledLog extends UnifiedLog {
             journal.release(file());
         } finally {
             super.close();
+        }
+    }
+
+    private void deferWrites() {
+        try {
+            WriteBehindChannel.install(file());
+        } catch (IOException e) {
+            throw new KafkaStorageException("cannot append to " + dir(), e);
         }
     }
 

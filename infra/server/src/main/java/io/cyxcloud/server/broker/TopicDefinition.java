@@ -96,6 +96,10 @@ public final class TopicDefinition {
         if (expiresBySize(topic)) {
             settings.putAll(sizeSettings(topic, partitions, config));
         }
+        if (isUnsynced(topic.name())) {
+            // Each entry of the mapped index causes a write to an otherwise idle disk.
+            settings.put("index.interval.bytes", String.valueOf(WriteBehindChannel.TAIL_BYTES_MAX));
+        }
         if (topic.equals(Topics.LOG_INTEGRITY)) { // A truncation frees only whole segments.
             settings.put("segment.bytes", String.valueOf(Topics.RECORD_BYTES_MAX));
         }

@@ -26,6 +26,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.util.KafkaScheduler;
@@ -95,6 +96,47 @@ class JournaledLogTest {
         JournalFile.replay(directory);
         assertThat(segment.file()).hasSize(heartbeats.size());
         heartbeats.closeHandlers();
+    }
+
+    @Test
+    void heartbeatsAreReadFromMemoryUntilASyncOrTheLimit() throws IOException {
+        JournaledLog heartbeats = open(Topics.HEARTBEATS.name() + "-0");
+        append(heartbeats, 100);
+        FileRecords segment = heartbeats.activeSegment().log();
+        long writtenBytes = segment.sizeInBytes();
+        for (int step = 0; step < 300; step++) {
+            append(heartbeats, random.nextInt(40_000));
+            boolean isWritten =
+                    segment.sizeInBytes() - writtenBytes > WriteBehindChannel.TAIL_BYTES_MAX;
+            switch (random.nextInt(30)) {
+                case 0 -> {
+                    append(log, 1);
+                    log.sync();
+                    isWritten = true;
+                }
+                case 1 -> isWritten = heartbeats.truncateTo(heartbeats.logEndOffset() - 1);
+                default -> {}
+            }
+            writtenBytes = isWritten ? segment.sizeInBytes() : writtenBytes;
+            assertThat(segment.file()).hasSize(writtenBytes);
+            if (step % 20 == 0) {
+                assertHasRecords(segment, heartbeats.logEndOffset());
+            }
+        }
+        long count = heartbeats.logEndOffset();
+        heartbeats.close();
+        try (FileRecords stored = FileRecords.open(segment.file())) {
+            assertHasRecords(stored, count);
+        }
+    }
+
+    private static void assertHasRecords(FileRecords segment, long count) {
+        long next = 0;
+        for (RecordBatch batch : segment.batches()) {
+            batch.ensureValid();
+            assertThat(batch.baseOffset()).isEqualTo(next++);
+        }
+        assertThat(next).isEqualTo(count);
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -40,6 +41,9 @@ public record ReplicaFiles(Path root) implements ReplicaSource {
     static final String COMMITTED = "replication-offset-checkpoint";
     static final String TOPIC_ID = "partition.metadata";
     static final String TOPIC_ID_FORM = "version: 0\ntopic_id: [\\w-]{22}";
+
+    /** A hard disk takes several times as long to read this as to seek to it. */
+    static final int STEP_BYTES = 4 << 20;
 
     /** In Base64, this and one more batch fit a message of the peer API. */
     private static final int READ_BYTES_MAX = 2 << 20;
@@ -147,8 +151,8 @@ public record ReplicaFiles(Path root) implements ReplicaSource {
      * Reads the controller's files and these partitions, and describes their damage. While the
      * broker runs, only a description that a later call repeats is certain.
      *
-     * @param onRead receives the size in bytes of each partition that was read; it may block, and
-     *     returns false to end the search
+     * @param onRead receives the size in bytes of each step of reading; it may block, and returns
+     *     false to end the search without a result
      */
     public Set<String> findDamage(Collection<LogPartition> partitions, LongPredicate onRead)
             throws IOException {
@@ -163,18 +167,16 @@ public record ReplicaFiles(Path root) implements ReplicaSource {
         if (!scanner.marks.isIntact()) {
             damage.add(CommitMarks.FILE_NAME + " is damaged");
         }
+        ReadSteps steps = new ReadSteps(onRead);
         for (LogPartition partition :
                 Stream.concat(Stream.of(LogPartition.CONTROLLER), partitions.stream()).toList()) {
             try {
                 if (!hasOtherTopic(partition)) {
-                    PartitionScan scan = scanner.open(partition).readFrom(0);
-                    scan.damage().ifPresent(damage::add);
-                    if (!onRead.test(
-                            scan.segments().stream()
-                                    .mapToLong(PartitionScan.Segment::intactBytes)
-                                    .sum())) {
-                        break;
+                    PartitionScan scan = scanner.open(partition).read(0, steps::add);
+                    if (!steps.proceeds) {
+                        return Set.of();
                     }
+                    scan.damage().ifPresent(damage::add);
                 }
             } catch (IOException e) {
                 damage.add("%s cannot be read: %s".formatted(partition, e.getMessage()));
@@ -217,6 +219,25 @@ public record ReplicaFiles(Path root) implements ReplicaSource {
     Scanner scanner() throws IOException {
         JournalFile.replay(root);
         return new Scanner();
+    }
+
+    private static final class ReadSteps {
+        private final LongPredicate onRead;
+        private long bytes;
+        private boolean proceeds = true;
+
+        ReadSteps(LongPredicate onRead) {
+            this.onRead = onRead;
+        }
+
+        boolean add(RecordBatch batch) {
+            bytes += batch.sizeInBytes();
+            if (bytes >= STEP_BYTES) {
+                proceeds = onRead.test(bytes);
+                bytes = 0;
+            }
+            return proceeds;
+        }
     }
 
     /** Opens partitions with the broker's checkpoints as they were when it was created. */

@@ -134,9 +134,12 @@ final class ReplicaCheck {
     Optional<String> scrub(ReplicaServer server) {
         problem = Optional.empty();
         while (pause(SCRUB_PAUSE_MS)) {
-            Set<String> damage =
-                    findLastingDamage(
-                            server, _ -> true, bytes -> pause(bytes / SCRUB_BYTES_PER_MS));
+            // Kafka may delete segments during so slow a pass, so it only selects what to search.
+            Set<String> signs =
+                    findDamage(server, _ -> true, bytes -> pause(bytes / SCRUB_BYTES_PER_MS));
+            Predicate<String> isSuspect =
+                    topic -> signs.stream().anyMatch(sign -> sign.startsWith(topic));
+            Set<String> damage = signs.isEmpty() ? signs : findLastingDamage(server, isSuspect);
             if (damage.isEmpty()) {
                 problem = Optional.empty();
                 continue;
@@ -165,9 +168,7 @@ final class ReplicaCheck {
             long startNs = System.nanoTime();
             Set<String> topics = mayRestart(server) ? server.troubledTopics() : Set.of();
             Set<String> damage =
-                    topics.isEmpty()
-                            ? Set.of()
-                            : findLastingDamage(server, topics::contains, _ -> pause(0));
+                    topics.isEmpty() ? Set.of() : findLastingDamage(server, topics::contains);
             if (!damage.isEmpty() && mayRestart(server)) {
                 report("is damaged: " + summarize(damage));
                 return Optional.of(summarize(damage));
@@ -191,9 +192,8 @@ final class ReplicaCheck {
     }
 
     /** Returns the damage that two searches find; none if the replica is stopping. */
-    private Set<String> findLastingDamage(
-            ReplicaServer server, Predicate<String> topics, LongPredicate onRead) {
-        Set<String> damage = findDamage(server, topics, onRead);
+    private Set<String> findLastingDamage(ReplicaServer server, Predicate<String> topics) {
+        Set<String> damage = findDamage(server, topics, _ -> pause(0));
         if (!damage.isEmpty() && pause(CONFIRM_PAUSE_MS)) {
             damage.retainAll(findDamage(server, topics, _ -> pause(0)));
         }

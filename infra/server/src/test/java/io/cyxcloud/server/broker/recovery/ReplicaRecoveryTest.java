@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -70,6 +71,27 @@ class ReplicaRecoveryTest {
                 replicas.getFirst().files().directory(PLAIN).resolve(PartitionScan.EPOCHS),
                 Map.of());
         assertThat(replicas.getFirst().files().findDamage(TOPICS, _ -> true)).isEmpty();
+    }
+
+    @Test
+    void aSearchPausesAndStopsWithinAPartition() throws IOException {
+        TestReplica replica = TestReplica.create(directory.resolve("large"), 1);
+        var record = new SimpleRecord(new byte[ReplicaFiles.STEP_BYTES / 2]);
+        replica.write(
+                PLAIN,
+                LongStream.range(0, 6)
+                        .mapToObj(offset ->
+                                MemoryRecords.withRecords(offset, Compression.NONE, 1, record))
+                        .toList(),
+                6);
+        replica.commit(PLAIN);
+        replica.stopCleanly(List.of());
+        List<Long> steps = new ArrayList<>();
+        assertThat(replica.files().findDamage(List.of(PLAIN), steps::add)).isEmpty();
+        assertThat(steps).hasSize(3);
+        assertThat(replica.files().findDamage(List.of(PLAIN), bytes -> !steps.add(bytes)))
+                .isEmpty();
+        assertThat(steps).hasSize(4);
     }
 
     @Test
