@@ -331,5 +331,13 @@ public final class Topics {
         return WITH_REFERENCED_OFFSETS.contains(TopicPrefix.strip(topic));
     }
 
+    /**
+     * Returns whether a server acknowledges the named topic's records before it syncs them. A crash
+     * can then lose records that were already read (D462).
+     */
+    public static boolean isUnsynced(String topic) {
+        return HEARTBEATS.name().equals(topic);
+    }
+
     private Topics() {}
 }

@@ -1,6 +1,8 @@
 package io.cyxcloud.server.broker;
 
 import io.cyxcloud.events.log.KafkaFields;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.server.broker.WriteBehindChannel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +48,7 @@ final class JournaledLog extends UnifiedLog {
     private final LocalLog files;
     private final Journal journal;
     private final Runnable onDurable;
-    private final boolean isUnsynced = TopicDefinition.isUnsynced(topicPartition().topic());
+    private final boolean isUnsynced = Topics.isUnsynced(topicPartition().topic());
 
     /** The last append that is known to be durable, and all later ones. It is its own lock. */
     private final List<Append> appends = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.cyxcloud.server.broker;
 
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.server.broker.WriteBehindChannel;
 import io.cyxcloud.server.config.CyxConfig;
 import java.time.Duration;
 import java.util.HashMap;
@@ -69,10 +70,7 @@ public final class TopicDefinition {
         return TRANSIENT.stream().anyMatch(topic -> topic.name().equals(name));
     }
 
-    /** Returns whether a server acknowledges a topic's records before it syncs them (D462). */
-    public static boolean isUnsynced(String name) {
-        return Topics.HEARTBEATS.name().equals(name);
-    }
+    
 
     /** Returns whether Kafka deletes the topic's oldest records when it exceeds a size. */
     public static boolean expiresBySize(Topic<?> topic) {
@@ -96,7 +94,7 @@ public final class TopicDefinition {
         if (expiresBySize(topic)) {
             settings.putAll(sizeSettings(topic, partitions, config));
         }
-        if (isUnsynced(topic.name())) {
+        if (Topics.isUnsynced(topic.name())) {
             // Each entry of the mapped index causes a write to an otherwise idle disk.
             settings.put("index.interval.bytes", String.valueOf(WriteBehindChannel.TAIL_BYTES_MAX));
         }

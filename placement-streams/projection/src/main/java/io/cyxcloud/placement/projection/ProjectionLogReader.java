@@ -119,7 +119,7 @@ final class ProjectionLogReader implements AutoCloseable {
         Map<TopicPartition, Long> starts = new HashMap<>();
         positions.forEach((partition, position) -> {
             long end = initialEndOffsets.getOrDefault(partition, 0L);
-            if (position > end && !mayLoseTail(partition)) {
+            if (position > end && !Topics.isUnsynced(partition.topic())) {
                 throw gap(partition, position, "the log ends before that offset", null);
             }
             starts.put(
@@ -157,7 +157,7 @@ final class ProjectionLogReader implements AutoCloseable {
                     e);
         } catch (OffsetOutOfRangeException e) {
             TopicPartition partition = e.offsetOutOfRangePartitions().keySet().iterator().next();
-            if (mayLoseTail(partition)) {
+            if (Topics.isUnsynced(partition.topic())) {
                 throw e; // The restart seeks again.
             }
             throw gap(
@@ -206,10 +206,7 @@ final class ProjectionLogReader implements AutoCloseable {
         return records.isEmpty() ? 0 : records.getLast().timestamp();
     }
 
-    /** A crash can lose heartbeats that were already read (D462), and later ones replace them. */
-    private static boolean mayLoseTail(TopicPartition partition) {
-        return partition.topic().equals(Topics.HEARTBEATS.name());
-    }
+    
 
     /** Other topics fill tables of recent events, or have their whole state in the last record. */
     private static boolean mustBeComplete(TopicPartition partition) {

@@ -3,6 +3,7 @@ package io.cyxcloud.server.broker.recovery;
 import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.broker.CommitMarks;
 import io.cyxcloud.server.broker.JournalFile;
 import io.cyxcloud.server.broker.MetadataReplay;
@@ -425,7 +426,7 @@ public final class ReplicaRecovery {
                         prefersOwn);
         if (plan.start() <= start
                 || scan.segments().isEmpty()
-                || !TopicDefinition.isUnsynced(scan.partition().topic())) {
+                || !Topics.isUnsynced(scan.partition().topic())) {
             return plan;
         }
         // A power cut can leave the same hole in every unsynced tail.
