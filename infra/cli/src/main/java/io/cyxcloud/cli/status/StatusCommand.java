@@ -67,7 +67,7 @@ public final class StatusCommand implements Callable<Integer> {
             names = "--timeout",
             paramLabel = "SECONDS",
             description =
-                    "Time limit if no server on this machine provides the status. Default: 15 with an endpoint, otherwise 30.")
+                    "Time limit if no server on this machine provides the status. Default: 5 with an endpoint, otherwise 30.")
     private @Nullable Integer timeoutSeconds;
 
     @Mixin private AdminOptions options = new AdminOptions();
@@ -132,11 +132,11 @@ public final class StatusCommand implements Callable<Integer> {
         if (api == null) {
             api = new StatusSource<>(Duration.ZERO, this::connect);
         }
-        int seconds = timeoutSeconds != null ? timeoutSeconds : isRemote ? 15 : 30;
+        int seconds = timeoutSeconds != null ? timeoutSeconds : isRemote ? 5 : 30;
         try {
             return api.start().get(seconds, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new OperatorException("the cluster did not respond within " + seconds + " s", e);
+            throw new OperatorException("the cluster did not respond within " + seconds + " s (--timeout)", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;
         }

@@ -3,7 +3,9 @@ package io.cyxcloud.e2e.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.e2e.support.VerifyRunner;
+import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
+import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.RecordKeys;
@@ -15,6 +17,7 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.hash.Blake3;
+import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.cyxcloud.testkit.cluster.SeparateRoles;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.netty.buffer.Unpooled;
@@ -31,8 +34,7 @@ import org.awaitility.Awaitility;
  * its disks with the log.
  */
 final class AuditScenario {
-    /** With this setting, a node first reports a reconciliation 12 to 19 s after it starts. */
-    static final String SETTING = "node.reconcileEvery=56s";
+    
 
     private static final String NODE = "dc2-n2";
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
@@ -53,7 +55,7 @@ final class AuditScenario {
     }
 
     /** Waits until a deep audit finds no differences. */
-    void awaitCleanAudit() {
+    private void awaitCleanAudit() {
         Awaitility.await("no difference")
                 .atMost(RECOVERY_TIMEOUT)
                 .until(() -> verify("--deep").isEmpty());
@@ -70,10 +72,14 @@ final class AuditScenario {
         ShardId removed = stored.get(0);
         ShardId unacknowledged = stored.get(1);
         ShardId stray = new ShardId(new ChunkId(new StreamId(UUID.randomUUID()), 0), 3);
-        tamper(removed, stray);
-        loseAcknowledgement(unacknowledged);
+        ShardStat stat = tamper(removed, stray);
+        append(new ShardDeleted(unacknowledged, new NodeId(NODE), System.currentTimeMillis()));
         cluster.start(NODE);
         cluster.awaitHealthy(14);
+        Awaitility.await("the node to report the lost shard after its start")
+                .atMost(RECOVERY_TIMEOUT)
+                .until(() -> verify().contains("incomplete " + removed.chunk()));
+        append(new ShardStored(removed, new NodeId(NODE), stat.sizeBytes(), stat.blake3(), System.currentTimeMillis()));
 
         assertThat(verify())
                 .containsExactlyInAnyOrder(
@@ -82,7 +88,7 @@ final class AuditScenario {
                         "incomplete " + unacknowledged.chunk(),
                         "shard-uncounted " + stray + " on " + NODE);
 
-        cluster.start("repair");
+        cluster.stop(NODE); cluster.start(NODE, "node.reconcileEvery=4s"); cluster.start("repair");
         awaitCleanAudit();
         assertThat(verify("--bucket", bucket)).isEmpty();
     }
@@ -95,30 +101,28 @@ final class AuditScenario {
         return found;
     }
 
-    /** Modifies the disk and marks the changes as already published. */
-    private void tamper(ShardId removed, ShardId stray) {
-        byte[] bytes = {1, 2, 3};
+    /** Modifies the disk, marks the changes as published, and describes the removed shard. */
+ private ShardStat tamper(ShardId removed, ShardId stray) {
+        byte[] bytes = {1, 2, 3}; ShardStat stat;
         try (ShardEngine engine = engine()) {
-            engine.delete(removed).join();
+            stat = engine.stat(removed).orElseThrow(); engine.delete(removed).join();
             engine.put(stray, Unpooled.copiedBuffer(bytes), Blake3.hash(bytes)).join();
         }
         try (ShardEngine engine = engine()) {
             engine.markPublished(engine.openedAt());
-        }
+        } return stat;
     }
 
     private ShardEngine engine() {
         return ShardEngine.open(cluster.nodeDirectory(NODE), EngineConfig.ofCapacity(4L << 30));
     }
 
-    /** Makes the log look as if the node had never acknowledged the shard. */
-    private void loseAcknowledgement(ShardId shard) {
+    private void append(ShardEvent event) {
         KafkaAccess access = cluster.kafka();
         try (EventLog log = new EventLog(access, "test", EventLog.Limits.LOW_LATENCY)) {
             log.append(
                             Topics.SHARD_EVENTS,
-                            RecordKeys.ofStream(shard.chunk().stream()),
-                            new ShardDeleted(shard, new NodeId(NODE), System.currentTimeMillis()))
+                            RecordKeys.ofStream(event.shard().chunk().stream()), event)
                     .join();
         }
     }

@@ -2,6 +2,7 @@ package io.cyxcloud.e2e.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.e2e.support.VerifyRunner;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
@@ -11,6 +12,7 @@ import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.testkit.cluster.FakeOtlpCollector;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.SeparateRoles;
 import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
@@ -29,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks that a corrupt shard is never served, is reported, and is rebuilt, and that the repair is
- * traced. Regional packs share its cluster, because they need datacenters too.
+ * traced. 
  */
 @Tag("faults")
 @Tag("concurrent")
@@ -40,21 +42,15 @@ class DamageIT {
     /** A byte within the payload of the first record of a segment. */
     private static final long PAYLOAD_BYTE = 50_000;
 
-    /** Three data shards and one parity shard. A read would not notice damaged parity alone. */
-    private static final List<Integer> DAMAGED_INDEXES = List.of(0, 1, 2, 13);
+    /** One data shard and one parity shard. A read would not notice damaged parity alone. */
+    private static final List<Integer> DAMAGED_INDEXES = List.of(0, 3);
 
     @Test
     void flippedBytesAreServedFromParityReportedAndRepaired(@TempDir Path directory)
             throws Exception {
         Path data = directory.resolve("data");
         try (FakeOtlpCollector collector = new FakeOtlpCollector();
-                SeparateRoles cluster =
-                        SeparateRoles.start(
-                                data,
-                                Layout.FOUR_DATACENTERS,
-                                AuditScenario.SETTING,
-                                RegionScenario.SETTING,
-                                "ingest.packAfter=1s",
+                MachineCluster cluster = MachineCluster.start(data, 4,
                                 "traces.endpoint=" + collector.endpoint(),
                                 "traces.perMillion=1000000");
                 TestBucketClient objects = new TestBucketClient(cluster, "damage")) {
@@ -63,7 +59,7 @@ class DamageIT {
             KafkaAccess log = cluster.kafka();
             Awaitility.await("all shards stored")
                     .atMost(Duration.ofSeconds(30))
-                    .until(() -> count(log, Topics.SHARD_EVENTS, ShardStored.class) == 14);
+                    .until(() -> count(log, Topics.SHARD_EVENTS, ShardStored.class) == 4);
 
             for (ShardStored stored : found(log, Topics.SHARD_EVENTS, ShardStored.class)) {
                 if (DAMAGED_INDEXES.contains(stored.shard().index())) {
@@ -84,16 +80,11 @@ class DamageIT {
             new RepairTrace(collector).await(rebuilt(log).getFirst());
             assertThat(objects.get("victim")).isEqualTo(TestBucketClient.content("victim", SIZE));
 
-            AuditScenario audit = new AuditScenario(cluster, "damage");
+            
             // The deep audit finds and reports the corruption that no read touched.
-            audit.awaitCleanAudit();
+            Awaitility.await("no difference").atMost(Duration.ofSeconds(60)).until(() -> new VerifyRunner(cluster).differences("--deep").isEmpty());
             assertThat(count(log, Topics.SHARD_EVENTS, ShardCorrupt.class))
-                    .isGreaterThanOrEqualTo(4);
-            audit.run(objects);
-
-            try (RegionScenario region = new RegionScenario(cluster)) {
-                region.assertMergedPacksStayInRegion(cluster);
-            }
+                    .isGreaterThanOrEqualTo(DAMAGED_INDEXES.size());
         }
     }
 

@@ -10,16 +10,19 @@ import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.SeparateRoles;
 import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Checks which operations work with 14, 11, 10 and 9 of 14 nodes, which chunk events are emitted,
+ * Checks which operations work with 14, 11, 10 and 9 of a server's 14 disks, which chunk events are emitted,
  * and that redundancy is restored. It is one test because each stage builds on the previous one.
  */
 @Tag("faults")
@@ -42,10 +45,7 @@ class NodeLossIT {
 
     @Test
     void readsSurviveFourNodesAndWritesThree(@TempDir Path directory) throws Exception {
-        try (SeparateRoles cluster =
-                        SeparateRoles.start(
-                                directory.resolve("data"),
-                                Layout.FOUR_DATACENTERS,
+        try (MachineCluster cluster = MachineCluster.start(directory.resolve("data"), 14,
                                 "repair.grace=" + GRACE_MS + "ms",
                                 "ingest.chunkSize=1MiB");
                 TestBucketClient objects = new TestBucketClient(cluster, "losses")) {
@@ -62,19 +62,16 @@ class NodeLossIT {
                                     status -> status.get("state").asText().equals("healthy"));
             assertThat(initial.get("redundancy").get("fullyRedundant").asInt())
                     .isEqualTo(chunks.size());
-            // One whole datacenter and one more node.
-            List<String> victims = List.of("dc1-n1", "dc1-n2", "dc1-n3", "dc1-n4", "dc4-n3");
-
-            for (String victim : victims.subList(0, 3)) {
-                cluster.stop(victim);
-            }
+            // None of these disks has a log replica or the state stores.
+            List<AutoCloseable> pulled = new ArrayList<>();
+            for (String victim : List.of("m1-d4", "m1-d5", "m1-d6")) { pulled.add(cluster.pull(victim)); }
             readAll(objects); // Read immediately, before the failures are detected.
             write(objects, "unnoticed");
             cluster.awaitHealthy(11);
             write(objects, "eleven");
             readAll(objects);
 
-            cluster.stop(victims.get(3));
+            pulled.add(cluster.pull("m1-d7"));
             readAll(objects);
             cluster.awaitHealthy(10);
             for (int size : new int[] {INLINE, ONE_CHUNK, NINE_CHUNKS}) {
@@ -98,7 +95,7 @@ class NodeLossIT {
             assertThat(withTen.get("redundancy").get("lost").asInt()).isZero();
             assertThat(objects.keys()).containsExactlyInAnyOrderElementsOf(written.keySet());
 
-            cluster.stop(victims.get(4));
+            AutoCloseable fifth = cluster.pull("m1-d8");
             cluster.awaitHealthy(9);
             S3Exception unreadable =
                     TestBucketClient.rejection(() -> objects.get("all/" + ONE_CHUNK));
@@ -113,11 +110,10 @@ class NodeLossIT {
             assertThat(screen.fetch().get("redundancy").get("lost").asInt())
                     .isGreaterThanOrEqualTo(chunks.size());
 
-            cluster.start(victims.get(4));
+            fifth.close();
             cluster.awaitHealthy(10);
             readAll(objects);
-            for (String victim : victims.subList(0, 4)) {
-                cluster.start(victim);
+            for (AutoCloseable disk : pulled) { disk.close();
             }
             cluster.awaitHealthy(14);
             chunkEvents.await(chunks, "fully redundant again", ChunkComplete.class::isInstance);
@@ -127,21 +123,23 @@ class NodeLossIT {
         }
     }
 
-    /** Uses GEO, whose twelve shards leave two nodes free as repair targets. */
+    /** Uses COMPACT, whose six shards leave other disks free as repair targets. */
     private void assertLostShardsAreRebuilt(
-            SeparateRoles cluster, TestBucketClient objects, ChunkEventLog chunkEvents)
+            MachineCluster cluster, TestBucketClient objects, ChunkEventLog chunkEvents)
             throws Exception {
         for (int size : new int[] {ONE_CHUNK, NINE_CHUNKS}) {
-            objects.put("geo/" + size, size, "GEO");
-            written.put("geo/" + size, size);
+            objects.put("compact/" + size, size, "COMPACT");
+            written.put("compact/" + size, size);
         }
-        Set<ChunkId> chunks = chunkEvents.placed("GEO");
+        Set<ChunkId> chunks = chunkEvents.placed("COMPACT");
+        Set<NodeId> holders = chunkEvents.placements("COMPACT").stream().flatMap(placed -> placed.nodes().stream()).collect(Collectors.toSet());
+        List<String> victims = cluster.nodeNames().subList(8, 13).stream().filter(name -> holders.contains(new NodeId(name))).toList();
         chunkEvents.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
 
         long stoppedMs = System.currentTimeMillis();
-        cluster.stop("dc1-n2");
+        AutoCloseable pulled = cluster.pull(victims.getFirst());
         chunkEvents.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
-        cluster.start("dc1-n2");
+        pulled.close();
         chunkEvents.await(
                 chunks, "fully redundant after the node returns", ChunkComplete.class::isInstance);
         // Normally there are no repairs, unless the node took longer than the grace period to
@@ -151,7 +149,7 @@ class NodeLossIT {
                 .allMatch(isAfterGrace(stoppedMs));
 
         long stoppedAgainMs = System.currentTimeMillis();
-        cluster.stop("dc1-n3");
+        var _ = cluster.pull(victims.getLast());
         readAll(objects);
         // The chunks may be complete again already, if the reads outlasted the grace period.
         Awaitility.await("a repair")
@@ -168,7 +166,7 @@ class NodeLossIT {
                 .allMatch(isAfterGrace(stoppedAgainMs))
                 .flatExtracting(RepairScheduled::targets)
                 .extracting(ShardTarget::node)
-                .doesNotContain(new NodeId("dc1-n3"));
+                .doesNotContain(new NodeId(victims.getLast()));
         readAll(objects);
     }
 

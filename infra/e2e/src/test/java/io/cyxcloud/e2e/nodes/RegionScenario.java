@@ -69,10 +69,9 @@ final class RegionScenario implements AutoCloseable {
     }
 
     /**
-     * Creates the regional bucket, and has two packs merged. It needs a short {@code packAfter}.
+     * Has two packs merged, after {@link #store}. It needs a short {@code packAfter}.
      */
     void assertMergedPacksStayInRegion(TestCluster cluster) throws Exception {
-        create(REGION);
         objects.put("a", 1, "COMPACT");
         objects.put("b", 2, "COMPACT");
         CyxConfig config = cluster.configuration(PeerRole.OPERATOR).load();

@@ -16,7 +16,7 @@ import org.awaitility.Awaitility;
  */
 final class RepairTrace {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final int DATA_SHARDS = 10;
+    private static final int DATA_SHARDS = 2;
 
     private final FakeOtlpCollector collector;
 

@@ -1,6 +1,7 @@
 package io.cyxcloud.server.broker;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
@@ -12,10 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
@@ -174,6 +178,46 @@ public record BrokerDirectory(Path path) {
                 }
                 DirectoryTree.delete(stray);
                 DurableFiles.sync(path);
+            }
+        }
+    }
+
+    /** Returns the topic ids of the partitions that are not strays. The broker may be running. */
+    Set<String> topicIds() throws IOException {
+        Set<String> ids = new HashSet<>();
+        try (var partitions = Files.newDirectoryStream(path, "*-*[0-9]")) {
+            for (Path partition : partitions) {
+                Path file = partition.resolve("partition.metadata");
+                if (!partition.endsWith("__cluster_metadata-0") && Files.exists(file)) {
+                    Optional.ofNullable(read(file).getProperty("topic_id")).ifPresent(ids::add);
+                }
+            }
+        }
+        return ids;
+    }
+
+    /**
+     * Deletes the strays of a started broker whose controllers' log is not verified. That log is
+     * trusted if it still assigns one of the earlier topics to this broker.
+     *
+     * @param before the {@link #topicIds} before the start
+     * @throws OperatorException if strays remain
+     */
+    void resolveStrayPartitions(Set<String> before) throws IOException {
+        if (!Collections.disjoint(before, topicIds())) {
+            deleteStrayPartitions();
+        }
+        requireNoStrayPartitions();
+    }
+
+    /** Strays may be the log's only copy, and no purge reaches them. */
+    void requireNoStrayPartitions() throws IOException {
+        try (var strays = Files.newDirectoryStream(path, "*-stray")) {
+            if (strays.iterator().hasNext()) {
+                throw new OperatorException(
+                        ("the controllers do not assign the partitions %s/*-stray to this broker. If they were"
+                                + " reassigned, delete them. If the controllers lost their log, keep this"
+                                + " directory, and run 'cyxcloud log recover' with empty brokers").formatted(path));
             }
         }
     }

@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import org.apache.kafka.common.Uuid;
@@ -105,14 +106,14 @@ public final class BrokerServer implements AutoCloseable {
      */
     public static BrokerServer start(CyxConfig.Broker config, TlsFiles tls) {
         Path directory = config.dataDir().toAbsolutePath();
-        BrokerReserve reserve;
+        BrokerDirectory files = new BrokerDirectory(directory);
+Set<String> topicIds;
+BrokerReserve reserve;
         try {
             DurableFiles.createDirectories(directory);
             reserve = new BrokerReserve(directory);
             reserve.awaitSpace();
-            if (!new BrokerDirectory(directory).recover()) {
-                format(config, directory);
-            }
+            if (!files.recover()) { format(config, directory); } files.requireNoStrayPartitions(); topicIds = files.topicIds();
         } catch (IOException e) {
             throw new OperatorException(
                     "cannot write to the broker directory " + directory + ": " + e, e);
@@ -123,6 +124,7 @@ public final class BrokerServer implements AutoCloseable {
         KafkaRaftServer server =
                 new KafkaRaftServer(KafkaConfig.fromProps(properties, false), Time.SYSTEM);
         server.startup();
+ try { files.resolveStrayPartitions(topicIds); } catch (IOException | OperatorException e) { server.shutdown(); throw new OperatorException("the broker cannot start: " + e.getMessage(), e); }
         LOG.info("broker listens on {}:{}", config.host(), config.port());
         reserve.start();
         return new BrokerServer(server, reserve);

@@ -2,7 +2,6 @@ package io.cyxcloud.server.broker;
 
 import io.cyxcloud.events.log.KafkaFields;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.server.broker.WriteBehindChannel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

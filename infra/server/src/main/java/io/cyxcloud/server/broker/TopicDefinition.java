@@ -2,7 +2,6 @@ package io.cyxcloud.server.broker;
 
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.server.broker.WriteBehindChannel;
 import io.cyxcloud.server.config.CyxConfig;
 import java.time.Duration;
 import java.util.HashMap;

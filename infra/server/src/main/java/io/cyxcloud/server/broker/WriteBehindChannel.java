@@ -53,7 +53,8 @@ final class WriteBehindChannel extends FileChannel {
         tail = emptyAt(size());
     }
 
-    @Override
+    @SuppressWarnings("ByteBufferBackingArray") // a tail starts at the start of its array
+@Override
     public synchronized int write(ByteBuffer source) throws IOException {
         if (!file.isOpen()) {
             throw new ClosedChannelException();

@@ -36,8 +36,7 @@ public final class NodeRole {
     private NodeRole() {}
 
     /**
-     * Starts the node of a server's disk, whose label vouches for the directory. The node looks for
-     * damage, and its health check fails if it has to be restarted.
+     * Starts the node of a server's disk, whose label vouches for the directory. 
      */
     public static AutoCloseable startOnLabelledDisk(CyxConfig config, ProcessContext context)
             throws Exception {
@@ -89,18 +88,13 @@ public final class NodeRole {
                                     context.heartbeats(),
                                     context.netThreads(),
                                     context.localNodes(),
-                                    context.traces().ofNode(nodeConfig.id(), meters),
-                                    isLabelled));
+                                    context.traces().ofNode(nodeConfig.id(), meters)));
             var _ = started.duplicateDetected().thenAccept(context::roleFailed);
             started.consumeCommands(context.kafka());
             parts.add(reconciliation(config, context, nodeConfig.id(), started));
             meters.watch(parts.add(context.meters()), started);
             HealthChecks health = context.healthChecks();
-            if (isLabelled) {
-                DamageSigns signs = started.disks().engines().getFirst().damage();
-                var _ =
-                        health.register(
-                                node.id(), () -> readinessProblem(started).or(signs::reopenReason));
+            if (isLabelled) { var _ = health.register(node.id(), () -> readinessProblem(started));
                 // The server is ready without this node, which may never finish stopping.
                 var _ = parts.<AutoCloseable>add(() -> health.remove(node.id()));
             } else {
@@ -134,14 +128,14 @@ public final class NodeRole {
         }
     }
 
-    /** Returns why the node is not ready. A degraded node still counts as ready. */
+    /** Returns why the node is not ready. A degraded node is ready, unless it needs a restart. */
     private static Optional<String> readinessProblem(StorageNode node) {
         if (node.advertisedEndpoint().isEmpty()) {
             return Optional.of(
                     "no relay in node.relays accepted this node; see its log for the reason");
         }
         return switch (node.disks().health()) {
-            case EngineHealth.Healthy(), EngineHealth.Degraded _ -> Optional.empty();
+            case EngineHealth.Healthy(), EngineHealth.Degraded _ -> node.disks().engines().stream().flatMap(engine -> engine.damage().reopenReason().stream()).findFirst();
             case EngineHealth.Failed(String reason) -> Optional.of(reason);
         };
     }

@@ -98,8 +98,7 @@ final class PlacementRole {
             String name,
             CyxConfig config,
             ProcessContext context,
-            PlacementService service,
-            ClusterFiles files,
+            PlacementService service, EmptyLogGuard guard, ClusterFiles files,
             CloseableStack parts)
             throws IOException {
         CheckpointContext checkpoints =
@@ -126,7 +125,7 @@ final class PlacementRole {
                         new FileReencodingTask(
                                 files, context.cluster()::map, config.repair().reencodeAfter()));
         CheckpointLoop loop =
-                parts.add(CheckpointLoop.start(checkpoints, service::isLeader, tasks));
+                parts.add(CheckpointLoop.start(checkpoints, () -> service.isLeader() && guard.hold().isEmpty(), tasks));
         CheckpointMeters.watch(parts.add(context.meters()), loop::status);
     }
 
@@ -157,6 +156,8 @@ final class PlacementRole {
             parts.add(new QuarantineScanner(context.kafka(), context.foregroundLog()));
             parts.add(new RetentionBackstop(context.kafka()));
             NodeCheckpoints checkpoints = parts.add(new NodeCheckpoints(config, context));
+            // A server compares its log with its disks' labels before it starts any role.
+            var guard = new EmptyLogGuard(context.kafka(), config.log().checkpoints() && !context.hasManyRoles());
             service =
                     parts.add(
                             PlacementService.start(
@@ -164,7 +165,7 @@ final class PlacementRole {
                                     context.kafka(),
                                     context.foregroundLog(),
                                     context.traces().ofMetadata(meters),
-                                    checkpoints));
+                                    checkpoints, guard::hold));
             parts.onAbandon(service::abandon);
             parts.add(context.attachMetadata(service));
             ClusterFiles files =
@@ -172,9 +173,8 @@ final class PlacementRole {
             service.serveArchive(new FileArchive(files), ArchiveReaders::mayRead);
             context.startup().await(service::startupProgress);
             if (config.log().checkpoints()) {
-                parts.add(
-                        new EmptyLogGuard(context.kafka(), files.nodeFiles(), context::roleFailed));
-                startCheckpoints(name, config, context, service, files, parts);
+                parts.add(guard).start(files.nodeFiles(), context::roleFailed);
+                startCheckpoints(name, config, context, service, guard, files, parts);
             } else {
                 CheckpointMeters.watch(parts.add(context.meters()), Optional::empty);
             }

@@ -26,6 +26,7 @@ import io.cyxcloud.placement.integrity.FoldClients;
 import io.cyxcloud.placement.lifecycle.LifecycleSweep;
 import io.cyxcloud.placement.membership.core.ListeningClock;
 import io.cyxcloud.placement.query.ArchiveEndpoint;
+import io.cyxcloud.placement.query.HeldRoute;
 import io.cyxcloud.placement.query.ObservedRoute;
 import io.cyxcloud.placement.query.QueryListener;
 import io.cyxcloud.placement.query.QueryServer;
@@ -51,6 +52,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.jspecify.annotations.Nullable;
@@ -90,8 +92,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
             KafkaAccess kafka,
             EventLog log,
             QueryListener listener,
-            CheckpointSource checkpoints) {
-        this.endpoint = config.endpoint();
+            CheckpointSource checkpoints, Supplier<Optional<String>> hold) { this.endpoint = config.endpoint();
         this.log = log;
         FoldLimits limits = limits(config.rules(), log);
         stores =
@@ -120,13 +121,13 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
                         folds::group, served, config.endpoint(), endOffsets::timeSinceLastResponse);
         queries =
                 new ObservedRoute(
-                        new QueryService(
+                        new HeldRoute(new QueryService(
                                 served,
                                 endOffsets,
                                 owners,
                                 partition ->
                                         appendIdleTick(log, partition)
-                                                .thenApply(LogPosition::offset)),
+                                                .thenApply(LogPosition::offset)), hold),
                         listener);
         try {
             server = new QueryServer(config.listenEndpoint(), config.tls(), queries);
@@ -168,14 +169,14 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
      * @param log used for idle ticks and maintenance commands; it is not closed with the service
      * @param listener notified of every query
      * @param checkpoints used by a store that has no usable local state, from any thread
+     * @param hold returns why no bucket may be served now; must not block
      */
     public static PlacementService start(
             PlacementConfig config,
             KafkaAccess kafka,
             EventLog log,
             QueryListener listener,
-            CheckpointSource checkpoints) {
-        return new PlacementService(config, kafka, log, listener, checkpoints);
+            CheckpointSource checkpoints, Supplier<Optional<String>> hold) { return new PlacementService(config, kafka, log, listener, checkpoints, hold);
     }
 
     /**

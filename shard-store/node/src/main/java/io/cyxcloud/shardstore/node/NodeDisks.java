@@ -355,6 +355,11 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         return activeDisks().getFirst().publisher();
     }
 
+    /** Returns the directories of the disks that were opened. */
+    List<Path> directories() {
+        return disks.stream().map(NodeDisk::directory).toList();
+    }
+
     /** Returns the engines of the disks that were opened. */
     public List<ShardEngine> engines() {
         return disks.stream().map(NodeDisk::engine).toList();

@@ -21,6 +21,7 @@ import io.cyxcloud.shardstore.server.ServerStats;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +69,6 @@ public final class StorageNode implements AutoCloseable {
      * @param threads event loops shared by the nodes of a process; not closed by the node
      * @param localNodes lists the node while it runs, for the clients in this process
      * @param listener receives completed operations
-     * @param checksDamage whether the caller runs {@link #damageCheck}; needs a single disk
      * @throws StorageDirectoryException if a directory is in use, unreadable or owned by another
      *     node, or if the node is already running elsewhere
      * @throws IOException if the TLS files cannot be read or the endpoint cannot be bound
@@ -80,15 +80,13 @@ public final class StorageNode implements AutoCloseable {
             HeartbeatSource heartbeats,
             NetThreads threads,
             LocalNodes localNodes,
-            OperationListener listener,
-            boolean checksDamage)
+            OperationListener listener)
             throws IOException {
         return start(
                 config,
                 new EventLogShardSink(log),
                 heartbeats,
                 InstantSource.system(),
-                checksDamage,
                 handler ->
                         ServerListener.of(
                                 config,
@@ -102,7 +100,6 @@ public final class StorageNode implements AutoCloseable {
             ShardEventSink eventSink,
             HeartbeatSource heartbeats,
             InstantSource clock,
-            boolean checksDamage,
             ShardListener.Factory listener)
             throws IOException {
         NodeDisks disks = NodeDisks.open(config, eventSink, clock);
@@ -126,7 +123,7 @@ public final class StorageNode implements AutoCloseable {
             StorageNode node =
                     new StorageNode(
                             config, clock, start, disks, shards, serving, deletions, resources);
-            node.startServing(eventSink, duplicates, checksDamage);
+            node.startServing(eventSink, duplicates);
             return node;
         } catch (IOException | RuntimeException e) {
             resources.close();
@@ -154,23 +151,14 @@ public final class StorageNode implements AutoCloseable {
     }
 
     private void startServing(
-            ShardEventSink eventSink, DuplicateNodeMonitor duplicates, boolean checksDamage)
+            ShardEventSink eventSink, DuplicateNodeMonitor duplicates)
             throws IOException {
         listener.start();
         disks.start();
         HeartbeatSender heartbeat =
                 resources.add(
                         new HeartbeatSender(config.id().value(), eventSink, this::buildHeartbeat));
-        if (checksDamage) {
-            damage =
-                    new DamageCheck(
-                            config.id(),
-                            disks.engines().getFirst(),
-                            disks,
-                            config.dataDirs().getFirst(),
-                            eventSink,
-                            heartbeat::sendNow);
-        }
+        damage = new DamageCheck(config.id(), disks.engines(), disks, disks.directories(), eventSink, heartbeat::sendNow);
         heartbeat.start(config.limits().heartbeatPeriod());
         var _ =
                 duplicates
@@ -197,9 +185,8 @@ public final class StorageNode implements AutoCloseable {
         deletions.execute(command);
     }
 
-    /** Returns the check whose state the heartbeats report, if one was requested. */
-    public Optional<DamageCheck> damageCheck() {
-        return Optional.ofNullable(damage);
+    /** Returns the check whose state the heartbeats report. The caller must run it. */
+ public DamageCheck damageCheck() { return Objects.requireNonNull(damage);
     }
 
     /** Returns the disks, for inventories and audits. */
@@ -269,7 +256,7 @@ public final class StorageNode implements AutoCloseable {
                 health instanceof EngineHealth.Failed(String reason) ? reason : "",
                 report.readP99Us(),
                 report.writeP99Us(),
-                damage == null ? report.scrubPermille() : damage.progress(report.scrubPermille()),
+                damageCheck().progress(report.scrubPermille()),
                 report.corruptCount(),
                 report.liveBytes(),
                 gatewayReads.count(),

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds all lost and corrupt shards of a disk soon after any sign of damage, so that they are
+ * Finds all lost and corrupt shards of a node soon after any sign of damage, so that they are
  * repaired before another disk fails (D441). Lost shards are also sought after every start, because
  * recovery cannot tell them from unfinished writes. A marker file makes the check survive a
  * restart, and lets others request it. Used by one thread, except for {@link #progress}.
@@ -39,27 +39,23 @@ public final class DamageCheck {
     private static final int REPORTS_IN_FLIGHT_MAX = 256;
 
     private final NodeId self;
-    private final ShardEngine engine;
+    private final List<ShardEngine> engines;
     private final LocalShards shards;
-    private final Path marker;
+    private final List<Path> markers;
     private final ShardEventSink eventSink;
     private final Runnable onChecked;
     private final AtomicBoolean isEndUnreported = new AtomicBoolean();
     private volatile boolean isInventoryChecked;
     private volatile boolean isPending;
 
-    /** Takes the only disk of a node. */
-    public DamageCheck(
-            NodeId self,
-            ShardEngine engine,
-            LocalShards shards,
-            Path directory,
+    /** Takes the open disks of a node. A sign of damage on one of them causes a check of all. */
+    public DamageCheck(NodeId self, List<ShardEngine> engines, LocalShards shards, List<Path> directories,
             ShardEventSink eventSink,
             Runnable onChecked) {
         this.self = self;
-        this.engine = engine;
+        this.engines = List.copyOf(engines);
         this.shards = shards;
-        this.marker = directory.resolve(MARKER);
+        this.markers = directories.stream().map(one -> one.resolve(MARKER)).toList();
         this.eventSink = eventSink;
         this.onChecked = onChecked;
     }
@@ -70,7 +66,7 @@ public final class DamageCheck {
      */
     public int progress(int scrubPermille) {
         boolean isChecked = isInventoryChecked; // read first, because it is written last
-        if ((isChecked && engine.damage().isPresent())
+        if ((isChecked && hasSign())
                 || isPending
                 || isEndUnreported.getAndSet(false)) {
             return Heartbeat.SUSPECT;
@@ -78,13 +74,19 @@ public final class DamageCheck {
         return isChecked ? scrubPermille : Heartbeat.UNCHECKED;
     }
 
+    private boolean hasSign() {
+        return engines.stream().anyMatch(engine ->  engine.damage().isPresent());
+    }
+
     /** Takes note of new signs of damage. */
     private void poll() {
-        if (engine.damage().isPresent()) {
+        if (hasSign()) {
             request(); // first, so that no heartbeat sees neither
-            var _ = engine.damage().take();
+            for (ShardEngine engine : engines) {
+                var _ = engine.damage().take();
+            }
         }
-        if (Files.exists(marker)) {
+        if (markers.stream().anyMatch(Files::exists)) {
             isPending = true;
         }
     }
@@ -97,7 +99,7 @@ public final class DamageCheck {
     void step(IntSupplier lost, ReconcileSleeper sleeper) throws IOException {
         poll();
         // A ShardStored that is published again after a restart would undo an earlier report.
-        if ((isInventoryChecked && !isPending) || !engine.hasReplayEnded()) {
+        if ((isInventoryChecked && !isPending) || !engines.stream().allMatch(ShardEngine::hasReplayEnded)) {
             return;
         }
         int lostCount = lost.getAsInt();
@@ -111,10 +113,10 @@ public final class DamageCheck {
                     self,
                     lostCount,
                     corruptCount);
-            if (engine.damage().isPresent()) {
-                return; // It may concern a shard that this pass had already read.
+            if (hasSign()) {
+ return; // It may concern a shard that this pass had already read.
             }
-            Files.deleteIfExists(marker);
+            for (Path marker : markers) { Files.deleteIfExists(marker); }
             isEndUnreported.set(true);
             isPending = false;
         }
@@ -124,11 +126,11 @@ public final class DamageCheck {
 
     private void request() {
         isPending = true;
-        try {
+        for (Path marker : markers) { try {
             DurableFiles.replace(marker, "");
         } catch (IOException e) {
             LOG.warn("cannot create {}: {}", marker, e.toString());
-        }
+        } }
     }
 
     /** Follows the index, which also lists the records that a scan of the segments would miss. */
@@ -141,7 +143,7 @@ public final class DamageCheck {
             try {
                 long startNanos = System.nanoTime();
                 var _ = shards.verify(shard.id());
-                engine.priority().yieldAfterStep(startNanos);
+                engines.getFirst().priority().yieldAfterStep(startNanos);
             } catch (ShardException e) {
                 if (e.failure() == ShardFailure.CORRUPT) {
                     count++;

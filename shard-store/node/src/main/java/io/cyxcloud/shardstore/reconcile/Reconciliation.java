@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Periodically reconciles a node's inventory with the metadata on a dedicated thread, starting some
  * time after node startup. A failed round is not retried before the next scheduled one. Between the
- * rounds, the thread runs the {@link DamageCheck}, if there is one.
+ * rounds, the thread runs the {@link DamageCheck}.
  */
 public final class Reconciliation implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciliation.class);
@@ -29,7 +29,7 @@ public final class Reconciliation implements AutoCloseable {
     private static final Duration DAMAGE_POLL = Duration.ofSeconds(1);
 
     private final NodeId self;
-    private final Optional<DamageCheck> damage;
+    private final DamageCheck damage;
     private final LocalShards disks;
     private final MetadataInventory known;
     private final ShardEventSink eventSink;
@@ -48,7 +48,7 @@ public final class Reconciliation implements AutoCloseable {
             MetadataInventory known,
             ShardEventSink eventSink,
             ReconcileLimits limits,
-            Optional<DamageCheck> damage) {
+            DamageCheck damage) {
         this.damage = damage;
         this.self = self;
         this.disks = disks;
@@ -71,20 +71,16 @@ public final class Reconciliation implements AutoCloseable {
     }
 
     private void watchFor(Duration pause) throws InterruptedException {
-        if (damage.isEmpty()) {
-            await(pause);
-            return;
-        }
         long endNs = System.nanoTime() + pause.toNanos();
         do {
             await(DAMAGE_POLL);
-            DiskThreads.run(() -> check(damage.get()));
+            DiskThreads.run(this::checkDamage);
         } while (System.nanoTime() - endNs < 0);
     }
 
-    private void check(DamageCheck check) {
+    private void checkDamage() {
         try {
-            check.step(() -> newRound().reportLost(), this::await);
+            damage.step(() -> newRound().reportLost(), this::await);
         } catch (ReconcileSleeper.StoppedException e) {
             throw e;
         } catch (IOException | RuntimeException e) {

@@ -165,7 +165,6 @@ final class StorageNodeNetworkTest {
                 log,
                 log,
                 InstantSource.system(),
-                false,
                 handler -> ServerListener.of(config, handler, threads, new LocalNodes()));
     }
 

@@ -127,7 +127,6 @@ final class StorageNodeTest {
                         eventLog,
                         eventLog,
                         () -> NOW,
-                        false,
                         handler -> listener = new FakeListener(handler, 7001));
     }
 
@@ -382,7 +381,6 @@ final class StorageNodeTest {
                         eventLog,
                         eventLog,
                         () -> NOW,
-                        false,
                         handler -> {
                             listener = new FakeListener(handler, 7001);
                             listener.advertisedEndpoint = Optional.empty();
@@ -602,7 +600,6 @@ final class StorageNodeTest {
                                 eventLog,
                                 beating,
                                 () -> NOW,
-                                false,
                                 handler -> new FakeListener(handler, 7002)))
                 .isInstanceOf(StorageDirectoryException.class)
                 .hasMessageStartingWith("node dc1-r1-n1 is already running at 127.0.0.1:7001");
@@ -615,7 +612,6 @@ final class StorageNodeTest {
                         eventLog,
                         eventLog,
                         () -> NOW,
-                        false,
                         handler -> new FakeListener(handler, 7002))
                 .close();
     }
@@ -630,7 +626,6 @@ final class StorageNodeTest {
                         eventLog,
                         eventLog,
                         () -> NOW.plusMillis(1),
-                        false,
                         handler -> new FakeListener(handler, 7002));
 
         assertThat(second.duplicateDetected().get(10, TimeUnit.SECONDS)).contains("127.0.0.1:7001");

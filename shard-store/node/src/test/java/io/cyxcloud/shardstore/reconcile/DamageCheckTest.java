@@ -90,7 +90,7 @@ final class DamageCheckTest {
     void diskStaysSuspectFromASignUntilAPassWithoutOne() throws IOException {
         try (ShardEngine engine = filled(root)) {
             Node node = new Node(engine, new HashSet<>());
-            DamageCheck check = new DamageCheck(NODE, engine, node, root, node, () -> {});
+            DamageCheck check = new DamageCheck(NODE, List.of(engine), node, List.of(root), node, () -> {});
             engine.endReplay();
             check.step(() -> 0, _ -> {});
             assertThat(check.progress(7)).isEqualTo(7);
@@ -106,6 +106,26 @@ final class DamageCheckTest {
             check.step(() -> 0, _ -> {});
             assertThat(List.of(check.progress(7), check.progress(7)))
                     .containsExactly(Heartbeat.SUSPECT, 7);
+        }
+    }
+
+    @Test
+    void signOnAnyDiskMakesTheNodeSuspect() throws IOException {
+        List<Path> directories = List.of(root.resolve("a"), root.resolve("b"));
+        try (ShardEngine first = filled(directories.getFirst());
+                ShardEngine second = filled(directories.getLast())) {
+            Node node = new Node(first, new HashSet<>());
+            var check = new DamageCheck(NODE, List.of(first, second), node, directories, node, () -> {});
+            first.endReplay();
+            check.step(() -> 0, _ -> {});
+            assertThat(check.progress(7)).isEqualTo(Heartbeat.UNCHECKED);
+            second.endReplay();
+            check.step(() -> 0, _ -> {});
+            assertThat(check.progress(7)).isEqualTo(7);
+
+            second.damage().add();
+
+            assertThat(check.progress(7)).isEqualTo(Heartbeat.SUSPECT);
         }
     }
 
@@ -151,7 +171,7 @@ final class DamageCheckTest {
                         InstantSource.system(),
                         ReconcileLimits.of(Duration.ofDays(1)),
                         _ -> {});
-        DamageCheck check = new DamageCheck(NODE, engine, node, directory, node, () -> {});
+        DamageCheck check = new DamageCheck(NODE, List.of(engine), node, List.of(directory), node, () -> {});
         assertThat(check.progress(7)).isEqualTo(Heartbeat.UNCHECKED);
         engine.endReplay();
         check.step(round::reportLost, _ -> {});

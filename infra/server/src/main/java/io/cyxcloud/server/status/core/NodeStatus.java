@@ -49,12 +49,10 @@ public record NodeStatus(
         return info.health().isResponsive() && hasUncountedDamage;
     }
 
-    /** Returns whether a server's disk is in service, but may have lost shards before its start. */
+    /** Returns whether the node is in service, but may have lost shards before its start. */
     public boolean isUnchecked() {
         return info.health().isResponsive()
-                && (heartbeat == null
-                        ? DiskName.parse(info.id().value()).isPresent()
-                        : heartbeat.scrubPermille() == Heartbeat.UNCHECKED);
+                && (heartbeat == null || heartbeat.scrubPermille() == Heartbeat.UNCHECKED);
     }
 
     /** Returns the problem that the node reports, or an empty string. */

@@ -142,8 +142,15 @@ public final class MachineCluster extends TestCluster {
 
     /** Takes a disk away until the result is closed, and waits until the cluster has noticed. */
     public AutoCloseable pull(Disk disk) throws IOException {
-        Path away = BenchServer.pullDisk(disk.root());
+        AutoCloseable pulled = pull(disk.name().toString());
         awaitHealthy(disks().size());
+        return pulled;
+    }
+
+    /** Takes the named disk away until the result is closed, and returns at once. */
+    public AutoCloseable pull(String name) throws IOException {
+        Disk disk = disks().get(nodeNames().indexOf(name));
+        Path away = BenchServer.pullDisk(disk.root());
         return () ->
                 Files.move(
                         Files.createSymbolicLink(directory().resolve("link"), away),

@@ -12,6 +12,7 @@ import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.pki.SecretsDirectory;
+import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
@@ -66,7 +67,7 @@ public final class SeparateRoles extends TestCluster {
         }
     }
 
-    private record Role(RoleKind kind, int port, ConfigLoader config) {}
+    private record Role(RoleKind kind, int port, ConfigLoader config) { ConfigLoader with(String... settings) { return config.copy().flags(List.of(settings)); } }
 
     private final Layout layout;
     private final Path files;
@@ -136,15 +137,31 @@ public final class SeparateRoles extends TestCluster {
         }
     }
 
-    /** Starts a stopped role. Does not wait for one that has a process. */
-    public void start(String name) throws Exception {
+    /** Starts a stopped role with additional settings. Does not wait for one that has a process. */
+    public void start(String name, String... settings) throws Exception {
         Role role = role(name);
-        running.put(
-                name,
-                layout.processes() || role.kind() == RoleKind.BROKER
-                        ? CommandProcess.role(
-                                files, name, role.kind(), role.config(), CommandProcess.SHORT_LIVED)
-                        : role.kind().start(role.config().load(), requireNonNull(context)));
+        if (layout.processes() || role.kind() == RoleKind.BROKER) {
+            var _ = startProcess(name, settings);
+        } else {
+            running.put(name, role.kind().start(role.with(settings).load(), requireNonNull(context)));
+        }
+    }
+
+    /** Starts a stopped role in a process of its own, and returns at once. */
+    public CommandProcess startProcess(String name, String... settings) throws IOException {
+        Role role = role(name);
+        var process = CommandProcess.role(files, name, role.kind(), role.with(settings), CommandProcess.SHORT_LIVED);
+        running.put(name, process);
+        return process;
+    }
+
+    /** Stops all roles, and starts the only broker with empty topics. */
+    public void replaceLog() throws Exception {
+        close();
+        DirectoryTree.delete(directory().resolve("broker"));
+        DirectoryTree.delete(directory().resolve("state"));
+        start("broker");
+        var _ = connect();
     }
 
     /** Kills a role's process with SIGKILL, or stops a role in this process cleanly. */
@@ -213,7 +230,7 @@ public final class SeparateRoles extends TestCluster {
         for (RoleKind kind : List.of(RoleKind.values()).reversed()) {
             List<String> names = names(kind).stream().filter(running::containsKey).toList();
             if (kind == RoleKind.BROKER && context != null) {
-                context.close();
+                context.close(); context = null;
                 names.forEach(name -> process(name).stop());
             }
             inParallel(names, this::stop);
@@ -292,14 +309,17 @@ public final class SeparateRoles extends TestCluster {
         }
     }
 
-    private void startInThisProcess() throws Exception {
+    private ProcessContext connect() throws Exception {
         CyxConfig config = configuration(PeerRole.OPERATOR).load();
         try (BrokerLink broker = new BrokerLink(config.kafka())) {
             broker.awaitBroker();
             var _ = broker.createTopics();
         }
         var _ = new LoggedSchemas(kafka()).publish(SchemaBundle.events());
-        context = ProcessContext.connect(config, true, TestServer::report);
+        context = ProcessContext.connect(config, true, TestServer::report); return context; }
+
+    private void startInThisProcess() throws Exception {
+        ProcessContext connected = connect();
         // Metadata may wait for a checkpoint from the nodes.
         inParallel(
                 Stream.concat(names(RoleKind.PLACEMENT).stream(), nodeNames().stream()).toList(),
@@ -308,7 +328,7 @@ public final class SeparateRoles extends TestCluster {
         Awaitility.await("all nodes")
                 .atMost(TestServer.WAIT_MAX)
                 .until(
-                        context.cluster()::map,
+                        connected.cluster()::map,
                         map -> map.healthyCount() + map.fullCount() == layout.nodes());
     }
 

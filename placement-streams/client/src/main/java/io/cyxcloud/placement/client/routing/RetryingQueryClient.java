@@ -57,7 +57,7 @@ public final class RetryingQueryClient implements AutoCloseable {
                     || response instanceof UnavailableResponse)) {
                 throw new IllegalStateException("unexpected response " + response + " to " + query);
             }
-            if (deadline.isExpired()) {
+            if (deadline.extendedBy(backoff.negated()).isExpired()) {
                 throw new MetadataUnavailableException(
                         "metadata did not respond in time; last response: %s from %s partition %d"
                                 .formatted(response, query.table(), query.partition()));

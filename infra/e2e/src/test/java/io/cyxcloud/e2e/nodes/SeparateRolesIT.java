@@ -1,0 +1,133 @@
+package io.cyxcloud.e2e.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.e2e.support.VerifyRunner;
+import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
+import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.testkit.cluster.CommandProcess;
+import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
+import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestServer;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/**
+ * Tests what only separate roles in several datacenters can show. It is one test because each stage
+ * builds on the previous one.
+ */
+@Tag("faults")
+@Tag("concurrent")
+class SeparateRolesIT {
+    private static final String BUCKET = "roles";
+    private static final int NINE_CHUNKS = 9_000_001;
+    private static final List<String> CLASSES = List.of("STANDARD", "GEO", "COMPACT");
+
+    @Test
+    void surviveLossesAndRefuseAnEmptyLog(@TempDir Path directory) throws Exception {
+        try (SeparateRoles cluster = SeparateRoles.start(directory.resolve("data"), Layout.FOUR_DATACENTERS,
+                "placement.drainMin=5s", "ingest.chunkSize=1MiB", "ingest.packAfter=1s", "repair.reencodeAfter=1s", RegionScenario.SETTING);
+                RegionScenario region = new RegionScenario(cluster);
+                TestBucketClient objects = new TestBucketClient(cluster, BUCKET)) {
+            objects.createBucket();
+            objects.put("audited", 1 << 20);
+            new AuditScenario(cluster, BUCKET).run(objects);
+            CLASSES.forEach(name -> objects.put(name, NINE_CHUNKS, name));
+            region.store(BUCKET, "COMPACT");
+
+            assertReadableWithoutDatacenter(cluster, objects);
+            assertDrainedNodeIsUnused(cluster, objects);
+            region.assertShardsStayInRegion(new ChunkEventLog(cluster));
+            region.assertMergedPacksStayInRegion(cluster);
+            assertEmptyLogServesNothing(cluster);
+            assertBrokerKeepsPartitionsOfLostControllerLog(cluster);
+        }
+    }
+
+    private static void assertReadableWithoutDatacenter(SeparateRoles cluster, TestBucketClient objects) throws Exception {
+        Awaitility.await("all shards").atMost(TestServer.WAIT_MAX).until(() -> new VerifyRunner(cluster).differences().isEmpty());
+        List<String> lost = List.of("dc1-n1", "dc1-n2", "dc1-n3", "dc1-n4");
+        for (String node : lost) {
+            cluster.stop(node);
+        }
+        assertReadable(objects);
+        for (String node : lost) {
+            cluster.start(node);
+        }
+        cluster.awaitHealthy(14);
+    }
+
+    private static void assertDrainedNodeIsUnused(SeparateRoles cluster, TestBucketClient objects) throws Exception {
+        NodeCommandRunner operator = new NodeCommandRunner(cluster);
+        assertThat(operator.node("drain", "dc1-n1")).as(operator.output()).isEqualTo(0);
+        assertThat(operator.output()).contains("dc1-n1 is offline: it may be powered off");
+        assertThat(operator.node("remove", "dc1-n1")).isEqualTo(1);
+        assertThat(operator.output()).contains("is still running");
+
+        cluster.stop("dc1-n1");
+
+        assertReadable(objects);
+        ChunkEventLog chunkEvents = new ChunkEventLog(cluster);
+        chunkEvents.await(chunkEvents.placed("GEO"), "fully redundant", ChunkComplete.class::isInstance);
+        assertThat(operator.node("list")).isEqualTo(0);
+        assertThat(operator.output()).containsPattern("dc1-n1 +offline");
+    }
+
+    private static void assertEmptyLogServesNothing(SeparateRoles cluster) throws Exception {
+        cluster.stop("placement");
+        var _ = cluster.startProcess("placement", "log.checkpoints=true");
+        var _ = Commands.output("log", "checkpoint", cluster.option());
+        cluster.replaceLog();
+
+        CommandProcess metadata = cluster.startProcess("placement", "log.checkpoints=true");
+        cluster.start("dc2-n1"); // too few to read the backup
+        cluster.awaitHealthy(1);
+
+        CyxConfig config = cluster.configuration(PeerRole.OPERATOR).load();
+        try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
+            Awaitility.await("the reason").atMost(TestServer.WAIT_MAX).untilAsserted(() -> assertThatThrownBy(() -> context.metadata(config).bucket(BUCKET)).hasMessageContaining("the log is new"));
+        }
+        for (String node : cluster.nodeNames()) {
+            if (!node.equals("dc2-n1")) {
+                cluster.start(node);
+            }
+        }
+        assertThat(metadata.awaitExitCode()).isNotZero();
+        assertThat(metadata.output()).contains("cyxcloud log recover --log");
+    }
+
+    private static void assertBrokerKeepsPartitionsOfLostControllerLog(SeparateRoles cluster) throws Exception {
+        cluster.close();
+        Path log = cluster.directory().resolve("broker");
+        DirectoryTree.delete(log.resolve("__cluster_metadata-0"));
+
+        CommandProcess broker = cluster.startProcess("broker");
+
+        assertThat(broker.awaitExitCode()).isNotZero();
+        assertThat(broker.output()).contains("the controllers do not assign the partitions");
+        assertThat(log).isDirectoryContaining("glob:**/cyx.heartbeats-0.*-stray");
+    }
+
+    private static void assertReadable(TestBucketClient objects) {
+        for (String key : CLASSES) {
+            assertThat(objects.get(key)).as(key).isEqualTo(TestBucketClient.content(key, NINE_CHUNKS));
+        }
+    }
+}
