@@ -51,8 +51,14 @@ public sealed interface CheckpointEvent {
         /** Outlasts the restart of a node or a broker. */
         private static final long FAILING_MS_MAX = 5 * 60_000;
 
-        /** A leader reports at least once a minute, except during a long operation. */
+        /** A leader reports at least every five minutes, except during a long operation. */
         private static final long SILENCE_MS_MAX = 60 * 60_000;
+
+        /** Returns whether only the times and the position in this topic differ from an earlier status. */
+        public boolean repeats(CheckpointStatus earlier) {
+            return (recoveryPointMs == 0) == (earlier.recoveryPointMs == 0)
+                    && earlier.equals(new CheckpointStatus(earlier.atMs, activity, earlier.requestsDoneBefore, earlier.recoveryPointMs, changedMs, checkpointNumber, checkpointMs, checkpointBytes, logBytes, logBytesMax, purgedBeforeMs, failure, failingSinceMs));
+        }
 
         /** Returns the conditions that need an operator. */
         public List<Alert> alerts(long nowMs) {

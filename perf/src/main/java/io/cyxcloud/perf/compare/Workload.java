@@ -64,7 +64,7 @@ record Workload(
 
     /**
      * The default workloads in running order, with their targets against MinIO on four disks. The
-     * smallest PUT is last, so that the packing of its objects a minute later is charged to it.
+     * smallest PUT is last, so that the later packing of its objects is charged to it.
      */
     static final List<Workload> ON_FAST_DISKS =
             List.of(

@@ -33,7 +33,9 @@ public final class CheckpointLeader implements Checkpointer, AutoCloseable {
     /** Lets the nodes register after a restart of the cluster. */
     private static final Duration FIRST_STEP_DELAY = Duration.ofSeconds(5);
 
-    private static final Duration STATUS_INTERVAL_MAX = Duration.ofMinutes(1);
+    /** Each status wakes the disks. The alert on the recovery point allows twice this time. */
+private static final Duration STATUS_INTERVAL_MAX = Duration.ofMinutes(5);
+
     private static final Duration CHECKPOINT_BACKOFF_MAX = Duration.ofMinutes(10);
 
     private final CheckpointContext context;
@@ -52,7 +54,8 @@ public final class CheckpointLeader implements Checkpointer, AutoCloseable {
     private final Activity configuring;
 
     private volatile CheckpointStatus status;
-    private String activity = "";
+    private CheckpointStatus published = CheckpointStatus.NONE;
+private String activity = "";
     private long publishedNs = System.nanoTime();
     private boolean configured;
 
@@ -112,7 +115,7 @@ public final class CheckpointLeader implements Checkpointer, AutoCloseable {
             configured = configuring.run(this::applyTopicSettings);
             due = true;
         }
-        if (!due && System.nanoTime() - publishedNs < STATUS_INTERVAL_MAX.toNanos()) {
+        if (!due && !isStatusDue()) {
             return true;
         }
         if (!identity.current().equals(log)) {
@@ -157,7 +160,7 @@ public final class CheckpointLeader implements Checkpointer, AutoCloseable {
         topics.applySettings(context.schedule());
     }
 
-    /** Returns the last published status. Thread-safe. */
+    /** Returns the latest status. Thread-safe. */
     public CheckpointStatus status() {
         return status;
     }
@@ -189,6 +192,7 @@ public final class CheckpointLeader implements Checkpointer, AutoCloseable {
         steps.saveChanges();
         cycle.measure();
         requests.complete();
+published = CheckpointStatus.NONE; // the requester waits for the next status
     }
 
     private void requireLeader() {
@@ -220,10 +224,15 @@ public final class CheckpointLeader implements Checkpointer, AutoCloseable {
                         truncation.purgedBeforeMs(),
                         failing.map(Activity::failure).orElse(""),
                         failing.map(Activity::failingSinceMs).orElse(0L));
-        if (isLeader.getAsBoolean()) {
+        if (isLeader.getAsBoolean() && (isStatusDue() || !status.repeats(published))) {
             var _ = CheckpointClient.append(context.log(), status);
+            published = status;
+            publishedNs = System.nanoTime();
         }
-        publishedNs = System.nanoTime();
+    }
+
+    private boolean isStatusDue() {
+        return System.nanoTime() - publishedNs >= STATUS_INTERVAL_MAX.toNanos();
     }
 
     private final class Stages implements Progress {

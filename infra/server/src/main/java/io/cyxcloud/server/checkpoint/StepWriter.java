@@ -34,6 +34,7 @@ final class StepWriter implements AutoCloseable {
     private final TruncatedTopics topics;
     private final LogReader reader;
     private final LogChanges changes;
+private final long reportedMs;
     private @Nullable LogExport export;
     private @Nullable Map<TopicPartition, Long> scanned;
     private boolean unsaved;
@@ -52,7 +53,8 @@ final class StepWriter implements AutoCloseable {
         this.reader = LogExport.reader(kafka);
         this.changes = new LogChanges(reader);
         this.changedMs = Math.min(before.changedMs(), System.currentTimeMillis());
-        this.recoveryPointMs = before.recoveryPointMs();
+        this.reportedMs = before.atMs();
+this.recoveryPointMs = before.recoveryPointMs();
     }
 
     /** Writes a step if a client has changed something since the last one. */
@@ -185,7 +187,7 @@ final class StepWriter implements AutoCloseable {
         last.ifPresent(step -> positions.putAll(Offsets.byPartition(step.endOffsets())));
         unsaved = last.isEmpty() || !last.get().consistent();
         // The previous leader may have stopped before it reported the changes in its last step.
-        if (unsaved || last.orElseThrow().createdMs() >= recoveryPointMs) {
+        if (unsaved || last.orElseThrow().createdMs() >= reportedMs) {
             changedMs = System.currentTimeMillis();
         }
         scanned = positions;
