@@ -129,6 +129,12 @@ record Injection(
         });
     }
 
+    /** Idle partitions have no records left, but the brokers have not stored their new start. */
+    void cutPowerAfterTruncation() throws Exception {
+        var _ = cluster.anyServer().output("log", "checkpoint", "--truncate");
+        cutPowerDuringWriteBack();
+    }
+
     void cutPowerDuringCheckpoints() throws Exception {
         cluster.killAll();
         start(cluster.machines(), "--set", "log.checkpointEvery=1s", "--set", "log.backupEvery=1s");

@@ -158,15 +158,22 @@ final class PartitionRepair {
         return PartitionScan.file(scan.directory(), base, suffix);
     }
 
-    /** Has Kafka rebuild wrong indexes, and replaces a malformed file of epochs. */
-    static void rebuildDerivedFiles(PartitionScan intact) throws IOException {
+    /**
+     * Has Kafka rebuild wrong indexes, and replaces a file of epochs that is malformed or begins
+     * after the log. Kafka 4.2.2 trims that file as soon as records are deleted, but a crash brings
+     * the records back. A follower without their epoch would discard them, and reuse their offsets.
+     *
+     * @param start the log start offset that Kafka will load
+     */
+    static void rebuildDerivedFiles(PartitionScan intact, long start) throws IOException {
         for (Segment segment : intact.segments()) {
             if (!segment.hasIntactIndexes()) {
                 deleteIndexes(intact.directory(), segment.base());
             }
         }
         Path epochs = intact.directory().resolve(PartitionScan.EPOCHS);
-        CheckpointTable.write(epochs, CheckpointTable.read(epochs));
+        Map<String, Long> rows = CheckpointTable.read(epochs);
+ if (rows.values().stream().allMatch(offset -> offset > start)) { writeEpochs(intact.directory(), intact.copy().runs()); } else { CheckpointTable.write(epochs, rows); }
     }
 
     static void writeEpochs(Path directory, List<Run> runs) throws IOException {

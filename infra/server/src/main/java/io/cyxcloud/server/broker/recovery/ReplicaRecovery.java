@@ -396,7 +396,7 @@ public final class ReplicaRecovery {
         }
         if (Files.isDirectory(scan.directory())) {
             writeTopicId(partition);
-            PartitionRepair.rebuildDerivedFiles(result);
+            PartitionRepair.rebuildDerivedFiles(result, plan.start());
         }
         repaired.put(partition, plan);
     }

@@ -74,6 +74,20 @@ class ReplicaRecoveryTest {
     }
 
     @Test
+    void deletedRecordsThatACrashBringsBackRegainTheirEpochs() throws IOException {
+        create(false);
+        ReplicaFiles files = replicas.getFirst().files();
+        Path epochs = files.directory(PLAIN).resolve(PartitionScan.EPOCHS);
+        Map<String, Long> complete = CheckpointTable.read(epochs);
+        var log = files.scanner().open(PLAIN).readFrom(0).copy();
+        for (Map<String, Long> trimmed : List.of(Map.<String, Long>of(), Map.of(String.valueOf(log.lastEpoch()), log.end()))) {
+            CheckpointTable.write(epochs, trimmed);
+            recoverAll();
+            assertThat(CheckpointTable.read(epochs)).isEqualTo(complete);
+        }
+    }
+
+    @Test
     void aSearchPausesAndStopsWithinAPartition() throws IOException {
         TestReplica replica = TestReplica.create(directory.resolve("large"), 1);
         var record = new SimpleRecord(new byte[ReplicaFiles.STEP_BYTES / 2]);
