@@ -92,9 +92,9 @@ class SeparateRolesIT {
 
     private static void assertEmptyLogServesNothing(SeparateRoles cluster) throws Exception {
         cluster.stop("placement");
-        var _ = cluster.startProcess("placement", "log.checkpoints=true");
+        CommandProcess survivor = cluster.startProcess("placement", "log.checkpoints=true");
         var _ = Commands.output("log", "checkpoint", cluster.option());
-        cluster.replaceLog();
+        cluster.replaceLog(); survivor.await(() -> survivor.output().contains("the brokers have another log")); cluster.stop("placement");
 
         CommandProcess metadata = cluster.startProcess("placement", "log.checkpoints=true");
         cluster.start("dc2-n1"); // too few to read the backup

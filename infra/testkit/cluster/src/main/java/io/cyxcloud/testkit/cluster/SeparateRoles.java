@@ -155,11 +155,10 @@ public final class SeparateRoles extends TestCluster {
         return process;
     }
 
-    /** Stops all roles, and starts the only broker with empty topics. */
-    public void replaceLog() throws Exception {
-        close();
+    /** Stops the roles in this process, and restarts the only broker with empty topics. */
+ public void replaceLog() throws Exception { inParallel(running.keySet().stream().filter(name -> !(running.get(name) instanceof CommandProcess)).toList(), this::stop); requireNonNull(context).close(); stop("broker");
         DirectoryTree.delete(directory().resolve("broker"));
-        DirectoryTree.delete(directory().resolve("state"));
+        
         start("broker");
         var _ = connect();
     }

@@ -3,6 +3,7 @@ package io.cyxcloud.placement.store.live;
 import io.cyxcloud.events.log.BurstClient;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RecordCursor;
+import io.cyxcloud.events.topic.Topics;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
@@ -21,12 +23,15 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /** The changelogs on real brokers. */
 public final class KafkaChangelogs implements Changelogs {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final KafkaAccess kafka;
+private final AtomicReference<@Nullable Uuid> firstLogId = new AtomicReference<>();
     private final BurstClient<Admin> admin;
     private final ReentrantLock cursorLock = new ReentrantLock();
     private final BurstClient<RecordCursor> cursor; // used under cursorLock
@@ -53,12 +58,16 @@ public final class KafkaChangelogs implements Changelogs {
                         () -> RecordCursor.uncommitted(live.get(), TIMEOUT), RecordCursor::close);
     }
 
-    @Override
+    /** Fails for good once the whole log has been replaced, so that no store is opened empty. */
+@Override
     public String topicId(TopicPartition changelog) throws IOException {
+String identity = Topics.LOG_INTEGRITY.name();
         var topics =
                 admin.use(client ->
-                        await(client.describeTopics(List.of(changelog.topic())).allTopicNames()));
-        return Objects.requireNonNull(topics.get(changelog.topic())).topicId().toString();
+                        await(client.describeTopics(List.of(changelog.topic(), identity)).allTopicNames()));
+        Uuid logId = Objects.requireNonNull(topics.get(identity)).topicId();
+ if (!firstLogId.compareAndSet(null, logId) && !logId.equals(firstLogId.get())) { throw new IOException("the brokers have another log than at this instance's start. Stop all roles, and restore a lost log with 'cyxcloud log recover'"); }
+ return Objects.requireNonNull(topics.get(changelog.topic())).topicId().toString();
     }
 
     @Override
