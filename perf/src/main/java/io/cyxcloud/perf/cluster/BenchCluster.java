@@ -205,7 +205,7 @@ public final class BenchCluster implements AutoCloseable {
     /** Waits until no object that was written before a time, in Unix ms, is stored inline. */
     public void awaitPacked(long beforeMs) throws InterruptedException {
         Metadata metadata = metadata();
-        for (int number = 0; number < config.kafka().objectPartitions(); number++) {
+        for (int number = 0; number < metadata.objectPartitions(); number++) {
             int partition = number;
             await(() ->
                     metadata.inlineVersions(partition, beforeMs, Bytes.EMPTY, 1)

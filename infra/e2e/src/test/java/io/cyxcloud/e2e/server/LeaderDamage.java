@@ -18,16 +18,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Damages the replicas that led their partitions when the servers were killed. */
+/** Damages the object commands of killed servers, so that no replica is fit to lead. */
 final class LeaderDamage {
     private static final String TOPIC = "cyx.object-commands";
 
     private LeaderDamage() {}
 
-    /**
-     * Flips a bit in the middle of another partition on each disk with a log replica. A disk that
-     * led no partition has a follower damaged.
-     */
+    /** Flips a bit in every replica of the partition, each in another place. */
     static void apply(List<DiskImage> images) throws IOException {
         List<Disk> replicas =
                 images.stream()
@@ -35,44 +32,23 @@ final class LeaderDamage {
                         .filter(disk -> Files.isDirectory(disk.log().resolve(TOPIC + "-0")))
                         .toList();
         assertThat(replicas).hasSize(3);
-        Map<Integer, Integer> leaders = leaders(replicas.getFirst());
+        
         for (Disk disk : replicas) {
             JournalFile.replay(
                     disk.log()); // or it would mend the damage without the other replicas
-            int partition =
-                    Collections.max(
-                                    leaders.entrySet(),
-                                    Comparator.comparing(led ->
-                                            BrokerIds.disk(led.getValue()).equals(disk.name())))
-                            .getKey();
+            
             Path segment =
                     Collections.max(
-                            files(disk.log().resolve(TOPIC + "-" + partition), ".log"),
+                            files(disk.log().resolve(TOPIC + "-0"), ".log"),
                             Comparator.comparingLong(file -> file.toFile().length()));
             TestServer.report(
-                    "flipping a bit of %s (%d bytes), led by broker %d"
-                            .formatted(segment, Files.size(segment), leaders.remove(partition)));
-            FileDamage.FLIPPED.apply(segment, 0.5);
+                    "flipping a bit of %s (%d bytes)"
+                            .formatted(segment, Files.size(segment)));
+            FileDamage.FLIPPED.apply(segment, 0.2 + 0.3 * replicas.indexOf(disk));
         }
     }
 
-    /** Returns each partition's last leader, according to a disk's KRaft snapshots and log. */
-    private static Map<Integer, Integer> leaders(Disk disk) throws IOException {
-        Map<Integer, Integer> leaders = new TreeMap<>();
-        new ReplicaFiles(disk.log())
-                .metadata()
-                .image()
-                .topics()
-                .getTopic(TOPIC)
-                .partitions()
-                .forEach((index, partition) ->
-                        leaders.put(
-                                index,
-                                partition.hasLeader()
-                                        ? partition.leader
-                                        : partition.preferredReplica()));
-        return leaders;
-    }
+    
 
     private static List<Path> files(Path directory, String suffix) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {

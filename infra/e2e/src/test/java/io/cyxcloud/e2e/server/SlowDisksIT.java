@@ -45,12 +45,12 @@ class SlowDisksIT {
         }
     }
 
-    /** A write of any kind would make ext4 flush within five seconds. */
+    /** A write of any kind would make ext4 flush within five seconds. The backup is checked every 30 s. */
     private static void awaitRest(List<Path> disks) throws IOException {
         var last = new AtomicReference<>(DeviceWork.read(disks));
         await("a time without flushes")
-                .atMost(Duration.ofMinutes(3))
-                .during(Duration.ofSeconds(12))
+                .atMost(Duration.ofMinutes(5))
+                .during(Duration.ofSeconds(31))
                 .until(() -> {
                     DeviceWork now = DeviceWork.read(disks);
                     return now.minus(last.getAndSet(now)).flushes() == 0;

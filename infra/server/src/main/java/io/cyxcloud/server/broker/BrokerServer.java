@@ -306,7 +306,8 @@ BrokerReserve reserve;
                         Map.entry(
                                 "initial.broker.registration.timeout.ms",
                                 String.valueOf(Integer.MAX_VALUE)),
-                        Map.entry("num.network.threads", "2"),
+                        // the kernel sizes the sockets' buffers (D466)
+Map.entry("socket.send.buffer.bytes", "-1"),Map.entry("socket.receive.buffer.bytes", "-1"),Map.entry("replica.socket.receive.buffer.bytes", "-1"),Map.entry("num.network.threads", "2"),
                         // a request handler blocks while it syncs
                         Map.entry("num.io.threads", "8"),
                         Map.entry("num.recovery.threads.per.data.dir", "2"),

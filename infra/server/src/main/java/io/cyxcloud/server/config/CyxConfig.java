@@ -55,13 +55,13 @@ public record CyxConfig(
                     @Range(min = 1, max = 9)
                     int replicationFactor,
             @Doc(
-                            "number of partitions of the topics keyed by object; cannot be changed"
+                            "number of partitions of the topics keyed by object, 1 on a server; cannot be changed"
                                     + " once the topics exist")
                     @Default("4")
                     @Range(min = 1, max = 1024)
                     int objectPartitions,
             @Doc(
-                            "number of partitions of the topics keyed by stream; cannot be changed"
+                            "number of partitions of the topics keyed by stream, 1 on a server; cannot be changed"
                                     + " once the topics exist")
                     @Default("4")
                     @Range(min = 1, max = 1024)

@@ -103,7 +103,7 @@ public record Roster(UUID cluster, CurrentLog log, List<MachineEntry> machines) 
                     faults.add(
                             prefix
                                     + problem.orElse(
-                                            "%s is out of service. If it is lost, mount an empty disk there, or run 'cyxcloud machine remove --lost %s'"
+                                            "%s is out of service. Mount and list it again. If it is lost, mount an empty disk there, or run 'cyxcloud machine remove --lost %s'"
                                                     .formatted(disk.path(), machine.nameOf(disk))));
                 }
             }

@@ -62,6 +62,9 @@ final class MachinePlan {
                         .setIfAbsent("gateway.console", String.valueOf(consolePort))
                         .setIfAbsent("placement.sessionTimeout", "3s")
                         .setIfAbsent("net.datacenter", given.node().datacenter())
+                        // Every round of replication visits every partition (D465).
+                        .setIfAbsent("kafka.objectPartitions", "1")
+                        .setIfAbsent("kafka.chunkPartitions", "1")
                         // The other machines may start much later.
                         .setIfAbsent("kafka.waitMax", "3650d");
         this.waitMax = base.load().kafka().waitMax();

@@ -120,7 +120,7 @@ class RosterTest {
         assertThat(TWO.diskFaults(1, problems)).containsExactly("disk m1-d1 at /a hangs");
         assertThat(withFirstDisk(DiskState.FAILED).diskFaults(2, List.of()))
                 .containsExactly(
-                        "disk m1-d1 at /a is out of service. If it is lost, mount an empty disk"
+                        "disk m1-d1 at /a is out of service. Mount and list it again. If it is lost, mount an empty disk"
                                 + " there, or run 'cyxcloud machine remove --lost m1-d1'");
         assertThat(withFirstDisk(DiskState.RETIRED).diskFaults(1, problems)).isEmpty();
     }

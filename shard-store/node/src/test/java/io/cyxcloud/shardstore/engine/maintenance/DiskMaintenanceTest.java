@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -127,6 +128,21 @@ final class DiskMaintenanceTest {
                 assertThat(TestShards.read(engine, number, 0, bytes.length)).isEqualTo(bytes);
             }
         }
+    }
+
+    @Test
+    void scrubWaitsForRequests() {
+        open(1L << 40);
+        for (int number = 0; number < COUNT; number++) {
+            assertSucceeds(TestShards.put(engine, number));
+        }
+        var request = engine.priority().track(new CompletableFuture<Void>());
+
+        // Holding the monitor keeps the scrub in its wait until it is seen there.
+        synchronized (engine.priority()) {
+            await().atMost(TIMEOUT).until(() -> Thread.getAllStackTraces().values().stream().map(Arrays::toString).anyMatch(stack -> stack.matches(".*yieldAfterStep.*scrub.*")));
+        }
+        request.complete(null);
     }
 
     @Test
