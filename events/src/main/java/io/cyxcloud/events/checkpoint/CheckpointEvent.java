@@ -54,10 +54,27 @@ public sealed interface CheckpointEvent {
         /** A leader reports at least every five minutes, except during a long operation. */
         private static final long SILENCE_MS_MAX = 60 * 60_000;
 
-        /** Returns whether only the times and the position in this topic differ from an earlier status. */
+        /**
+         * Returns whether only the times and the position in this topic differ from an earlier
+         * status.
+         */
         public boolean repeats(CheckpointStatus earlier) {
             return (recoveryPointMs == 0) == (earlier.recoveryPointMs == 0)
-                    && earlier.equals(new CheckpointStatus(earlier.atMs, activity, earlier.requestsDoneBefore, earlier.recoveryPointMs, changedMs, checkpointNumber, checkpointMs, checkpointBytes, logBytes, logBytesMax, purgedBeforeMs, failure, failingSinceMs));
+                    && earlier.equals(
+                            new CheckpointStatus(
+                                    earlier.atMs,
+                                    activity,
+                                    earlier.requestsDoneBefore,
+                                    earlier.recoveryPointMs,
+                                    changedMs,
+                                    checkpointNumber,
+                                    checkpointMs,
+                                    checkpointBytes,
+                                    logBytes,
+                                    logBytesMax,
+                                    purgedBeforeMs,
+                                    failure,
+                                    failingSinceMs));
         }
 
         /** Returns the conditions that need an operator. */

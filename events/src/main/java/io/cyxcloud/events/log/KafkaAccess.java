@@ -88,9 +88,9 @@ public record KafkaAccess(
         Map<String, Object> all = new HashMap<>(DEFAULTS);
         all.put("enable.metrics.push", "false"); // saves a request and a timer per client
         // The kernel sizes the sockets' buffers (D466).
-all.put("send.buffer.bytes", "-1");
-all.put("receive.buffer.bytes", "-1");
-all.putAll(properties);
+        all.put("send.buffer.bytes", "-1");
+        all.put("receive.buffer.bytes", "-1");
+        all.putAll(properties);
         all.put("bootstrap.servers", bootstrapServers());
         all.putAll(overrides);
         Properties out = new Properties();

@@ -136,7 +136,8 @@ public final class StatusCommand implements Callable<Integer> {
         try {
             return api.start().get(seconds, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new OperatorException("the cluster did not respond within " + seconds + " s (--timeout)", e);
+            throw new OperatorException(
+                    "the cluster did not respond within " + seconds + " s (--timeout)", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;
         }

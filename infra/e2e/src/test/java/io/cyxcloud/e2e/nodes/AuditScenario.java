@@ -34,7 +34,6 @@ import org.awaitility.Awaitility;
  * its disks with the log.
  */
 final class AuditScenario {
-    
 
     private static final String NODE = "dc2-n2";
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
@@ -79,7 +78,13 @@ final class AuditScenario {
         Awaitility.await("the node to report the lost shard after its start")
                 .atMost(RECOVERY_TIMEOUT)
                 .until(() -> verify().contains("incomplete " + removed.chunk()));
-        append(new ShardStored(removed, new NodeId(NODE), stat.sizeBytes(), stat.blake3(), System.currentTimeMillis()));
+        append(
+                new ShardStored(
+                        removed,
+                        new NodeId(NODE),
+                        stat.sizeBytes(),
+                        stat.blake3(),
+                        System.currentTimeMillis()));
 
         assertThat(verify())
                 .containsExactlyInAnyOrder(
@@ -88,7 +93,9 @@ final class AuditScenario {
                         "incomplete " + unacknowledged.chunk(),
                         "shard-uncounted " + stray + " on " + NODE);
 
-        cluster.stop(NODE); cluster.start(NODE, "node.reconcileEvery=4s"); cluster.start("repair");
+        cluster.stop(NODE);
+        cluster.start(NODE, "node.reconcileEvery=4s");
+        cluster.start("repair");
         awaitCleanAudit();
         assertThat(verify("--bucket", bucket)).isEmpty();
     }
@@ -102,15 +109,18 @@ final class AuditScenario {
     }
 
     /** Modifies the disk, marks the changes as published, and describes the removed shard. */
- private ShardStat tamper(ShardId removed, ShardId stray) {
-        byte[] bytes = {1, 2, 3}; ShardStat stat;
+    private ShardStat tamper(ShardId removed, ShardId stray) {
+        byte[] bytes = {1, 2, 3};
+        ShardStat stat;
         try (ShardEngine engine = engine()) {
-            stat = engine.stat(removed).orElseThrow(); engine.delete(removed).join();
+            stat = engine.stat(removed).orElseThrow();
+            engine.delete(removed).join();
             engine.put(stray, Unpooled.copiedBuffer(bytes), Blake3.hash(bytes)).join();
         }
         try (ShardEngine engine = engine()) {
             engine.markPublished(engine.openedAt());
-        } return stat;
+        }
+        return stat;
     }
 
     private ShardEngine engine() {
@@ -122,7 +132,8 @@ final class AuditScenario {
         try (EventLog log = new EventLog(access, "test", EventLog.Limits.LOW_LATENCY)) {
             log.append(
                             Topics.SHARD_EVENTS,
-                            RecordKeys.ofStream(event.shard().chunk().stream()), event)
+                            RecordKeys.ofStream(event.shard().chunk().stream()),
+                            event)
                     .join();
         }
     }

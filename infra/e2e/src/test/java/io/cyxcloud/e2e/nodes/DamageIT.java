@@ -13,8 +13,6 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.testkit.cluster.FakeOtlpCollector;
 import io.cyxcloud.testkit.cluster.MachineCluster;
-import io.cyxcloud.testkit.cluster.SeparateRoles;
-import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -31,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks that a corrupt shard is never served, is reported, and is rebuilt, and that the repair is
- * traced. 
+ * traced.
  */
 @Tag("faults")
 @Tag("concurrent")
@@ -50,7 +48,10 @@ class DamageIT {
             throws Exception {
         Path data = directory.resolve("data");
         try (FakeOtlpCollector collector = new FakeOtlpCollector();
-                MachineCluster cluster = MachineCluster.start(data, 4,
+                MachineCluster cluster =
+                        MachineCluster.start(
+                                data,
+                                4,
                                 "traces.endpoint=" + collector.endpoint(),
                                 "traces.perMillion=1000000");
                 TestBucketClient objects = new TestBucketClient(cluster, "damage")) {
@@ -80,9 +81,10 @@ class DamageIT {
             new RepairTrace(collector).await(rebuilt(log).getFirst());
             assertThat(objects.get("victim")).isEqualTo(TestBucketClient.content("victim", SIZE));
 
-            
             // The deep audit finds and reports the corruption that no read touched.
-            Awaitility.await("no difference").atMost(Duration.ofSeconds(60)).until(() -> new VerifyRunner(cluster).differences("--deep").isEmpty());
+            Awaitility.await("no difference")
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> new VerifyRunner(cluster).differences("--deep").isEmpty());
             assertThat(count(log, Topics.SHARD_EVENTS, ShardCorrupt.class))
                     .isGreaterThanOrEqualTo(DAMAGED_INDEXES.size());
         }

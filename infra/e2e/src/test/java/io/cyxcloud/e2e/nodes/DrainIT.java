@@ -8,8 +8,6 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.MachineCluster;
-import io.cyxcloud.testkit.cluster.SeparateRoles;
-import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -23,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Drains a disk with the CLI, pulls it, and checks that no redundancy is lost. Thirteen disks
- * are too few for RS(10,4), so the drain ends only when the STANDARD objects are re-encoded.
+ * Drains a disk with the CLI, pulls it, and checks that no redundancy is lost. Thirteen disks are
+ * too few for RS(10,4), so the drain ends only when the STANDARD objects are re-encoded.
  */
 @Tag("faults")
 @Tag("concurrent")
@@ -37,18 +35,21 @@ class DrainIT {
 
     @Test
     void drainedDiskCanBePulledWithoutLoss(@TempDir Path directory) throws Exception {
-        try (MachineCluster cluster = MachineCluster.start(directory.resolve("data"), 14,
+        try (MachineCluster cluster =
+                        MachineCluster.start(
+                                directory.resolve("data"),
+                                14,
                                 "placement.drainMin=5s",
                                 "ingest.chunkSize=1MiB",
                                 "repair.reencodeAfter=1s");
                 TestBucketClient objects = new TestBucketClient(cluster, "drained")) {
-            
+
             objects.createBucket();
-            
+
             put(objects, "compact/3", NINE_CHUNKS, "COMPACT");
             put(objects, "standard/stream", NINE_CHUNKS, "STANDARD");
             put(objects, "standard/packed", PACKED, "STANDARD");
-            
+
             S3Exception rejected =
                     TestBucketClient.rejection(() -> objects.put("l", ONE_CHUNK, "LOCAL"));
             assertThat(rejected.statusCode()).isEqualTo(503);
@@ -60,15 +61,17 @@ class DrainIT {
             Set<ChunkId> original = chunkEvents.placed("STANDARD");
             chunkEvents.await(original, "fully redundant", ChunkComplete.class::isInstance);
 
-            String victim = chunkEvents.placements("COMPACT").getFirst().nodes().stream().map(NodeId::value).max(Comparator.naturalOrder()).orElseThrow();
+            String victim =
+                    chunkEvents.placements("COMPACT").getFirst().nodes().stream()
+                            .map(NodeId::value)
+                            .max(Comparator.naturalOrder())
+                            .orElseThrow();
             var _ = Commands.output("machine", "drain", victim, cluster.option());
             assertThat(chunkEvents.repairs(chunks))
-                    
                     .isNotEmpty()
                     .extracting(RepairScheduled::reason)
                     .containsOnly("on draining nodes only");
 
-            
             chunkEvents.await(original, "released", Objects::isNull);
             Set<ChunkId> reencoded = chunkEvents.placed("STANDARD");
             reencoded.removeIf(chunk -> chunk.generation() == 0);
@@ -83,7 +86,6 @@ class DrainIT {
                             .isEqualTo(TestBucketClient.content(key, size)));
             chunkEvents.await(chunks, "still fully redundant", ChunkComplete.class::isInstance);
             cluster.awaitHealthy(13);
-            
         }
     }
 

@@ -11,8 +11,6 @@ import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.testkit.cluster.MachineCluster;
-import io.cyxcloud.testkit.cluster.SeparateRoles;
-import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.nio.file.Path;
@@ -30,8 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Checks which operations work with 14, 11, 10 and 9 of a server's 14 disks, which chunk events are emitted,
- * and that redundancy is restored. It is one test because each stage builds on the previous one.
+ * Checks which operations work with 14, 11, 10 and 9 of a server's 14 disks, which chunk events are
+ * emitted, and that redundancy is restored. It is one test because each stage builds on the
+ * previous one.
  */
 @Tag("faults")
 @Tag("concurrent")
@@ -45,7 +44,10 @@ class NodeLossIT {
 
     @Test
     void readsSurviveFourNodesAndWritesThree(@TempDir Path directory) throws Exception {
-        try (MachineCluster cluster = MachineCluster.start(directory.resolve("data"), 14,
+        try (MachineCluster cluster =
+                        MachineCluster.start(
+                                directory.resolve("data"),
+                                14,
                                 "repair.grace=" + GRACE_MS + "ms",
                                 "ingest.chunkSize=1MiB");
                 TestBucketClient objects = new TestBucketClient(cluster, "losses")) {
@@ -64,7 +66,9 @@ class NodeLossIT {
                     .isEqualTo(chunks.size());
             // None of these disks has a log replica or the state stores.
             List<AutoCloseable> pulled = new ArrayList<>();
-            for (String victim : List.of("m1-d4", "m1-d5", "m1-d6")) { pulled.add(cluster.pull(victim)); }
+            for (String victim : List.of("m1-d4", "m1-d5", "m1-d6")) {
+                pulled.add(cluster.pull(victim));
+            }
             readAll(objects); // Read immediately, before the failures are detected.
             write(objects, "unnoticed");
             cluster.awaitHealthy(11);
@@ -113,7 +117,8 @@ class NodeLossIT {
             fifth.close();
             cluster.awaitHealthy(10);
             readAll(objects);
-            for (AutoCloseable disk : pulled) { disk.close();
+            for (AutoCloseable disk : pulled) {
+                disk.close();
             }
             cluster.awaitHealthy(14);
             chunkEvents.await(chunks, "fully redundant again", ChunkComplete.class::isInstance);
@@ -132,8 +137,14 @@ class NodeLossIT {
             written.put("compact/" + size, size);
         }
         Set<ChunkId> chunks = chunkEvents.placed("COMPACT");
-        Set<NodeId> holders = chunkEvents.placements("COMPACT").stream().flatMap(placed -> placed.nodes().stream()).collect(Collectors.toSet());
-        List<String> victims = cluster.nodeNames().subList(8, 13).stream().filter(name -> holders.contains(new NodeId(name))).toList();
+        Set<NodeId> holders =
+                chunkEvents.placements("COMPACT").stream()
+                        .flatMap(placed -> placed.nodes().stream())
+                        .collect(Collectors.toSet());
+        List<String> victims =
+                cluster.nodeNames().subList(8, 13).stream()
+                        .filter(name -> holders.contains(new NodeId(name)))
+                        .toList();
         chunkEvents.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
 
         long stoppedMs = System.currentTimeMillis();

@@ -68,9 +68,7 @@ final class RegionScenario implements AutoCloseable {
                 .join();
     }
 
-    /**
-     * Has two packs merged, after {@link #store}. It needs a short {@code packAfter}.
-     */
+    /** Has two packs merged, after {@link #store}. It needs a short {@code packAfter}. */
     void assertMergedPacksStayInRegion(TestCluster cluster) throws Exception {
         objects.put("a", 1, "COMPACT");
         objects.put("b", 2, "COMPACT");

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.e2e.support.VerifyRunner;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
-import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
-import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.process.DirectoryTree;
@@ -18,16 +16,11 @@ import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
  * Tests what only separate roles in several datacenters can show. It is one test because each stage
@@ -42,8 +35,15 @@ class SeparateRolesIT {
 
     @Test
     void surviveLossesAndRefuseAnEmptyLog(@TempDir Path directory) throws Exception {
-        try (SeparateRoles cluster = SeparateRoles.start(directory.resolve("data"), Layout.FOUR_DATACENTERS,
-                "placement.drainMin=5s", "ingest.chunkSize=1MiB", "ingest.packAfter=1s", "repair.reencodeAfter=1s", RegionScenario.SETTING);
+        try (SeparateRoles cluster =
+                        SeparateRoles.start(
+                                directory.resolve("data"),
+                                Layout.FOUR_DATACENTERS,
+                                "placement.drainMin=5s",
+                                "ingest.chunkSize=1MiB",
+                                "ingest.packAfter=1s",
+                                "repair.reencodeAfter=1s",
+                                RegionScenario.SETTING);
                 RegionScenario region = new RegionScenario(cluster);
                 TestBucketClient objects = new TestBucketClient(cluster, BUCKET)) {
             objects.createBucket();
@@ -61,8 +61,11 @@ class SeparateRolesIT {
         }
     }
 
-    private static void assertReadableWithoutDatacenter(SeparateRoles cluster, TestBucketClient objects) throws Exception {
-        Awaitility.await("all shards").atMost(TestServer.WAIT_MAX).until(() -> new VerifyRunner(cluster).differences().isEmpty());
+    private static void assertReadableWithoutDatacenter(
+            SeparateRoles cluster, TestBucketClient objects) throws Exception {
+        Awaitility.await("all shards")
+                .atMost(TestServer.WAIT_MAX)
+                .until(() -> new VerifyRunner(cluster).differences().isEmpty());
         List<String> lost = List.of("dc1-n1", "dc1-n2", "dc1-n3", "dc1-n4");
         for (String node : lost) {
             cluster.stop(node);
@@ -74,7 +77,8 @@ class SeparateRolesIT {
         cluster.awaitHealthy(14);
     }
 
-    private static void assertDrainedNodeIsUnused(SeparateRoles cluster, TestBucketClient objects) throws Exception {
+    private static void assertDrainedNodeIsUnused(SeparateRoles cluster, TestBucketClient objects)
+            throws Exception {
         NodeCommandRunner operator = new NodeCommandRunner(cluster);
         assertThat(operator.node("drain", "dc1-n1")).as(operator.output()).isEqualTo(0);
         assertThat(operator.output()).contains("dc1-n1 is offline: it may be powered off");
@@ -85,7 +89,8 @@ class SeparateRolesIT {
 
         assertReadable(objects);
         ChunkEventLog chunkEvents = new ChunkEventLog(cluster);
-        chunkEvents.await(chunkEvents.placed("GEO"), "fully redundant", ChunkComplete.class::isInstance);
+        chunkEvents.await(
+                chunkEvents.placed("GEO"), "fully redundant", ChunkComplete.class::isInstance);
         assertThat(operator.node("list")).isEqualTo(0);
         assertThat(operator.output()).containsPattern("dc1-n1 +offline");
     }
@@ -94,7 +99,9 @@ class SeparateRolesIT {
         cluster.stop("placement");
         CommandProcess survivor = cluster.startProcess("placement", "log.checkpoints=true");
         var _ = Commands.output("log", "checkpoint", cluster.option());
-        cluster.replaceLog(); survivor.await(() -> survivor.output().contains("the brokers have another log")); cluster.stop("placement");
+        cluster.replaceLog();
+        survivor.await(() -> survivor.output().contains("the brokers have another log"));
+        cluster.stop("placement");
 
         CommandProcess metadata = cluster.startProcess("placement", "log.checkpoints=true");
         cluster.start("dc2-n1"); // too few to read the backup
@@ -102,7 +109,11 @@ class SeparateRolesIT {
 
         CyxConfig config = cluster.configuration(PeerRole.OPERATOR).load();
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
-            Awaitility.await("the reason").atMost(TestServer.WAIT_MAX).untilAsserted(() -> assertThatThrownBy(() -> context.metadata(config).bucket(BUCKET)).hasMessageContaining("the log is new"));
+            Awaitility.await("the reason")
+                    .atMost(TestServer.WAIT_MAX)
+                    .untilAsserted(() ->
+                            assertThatThrownBy(() -> context.metadata(config).bucket(BUCKET))
+                                    .hasMessageContaining("the log is new"));
         }
         for (String node : cluster.nodeNames()) {
             if (!node.equals("dc2-n1")) {
@@ -113,7 +124,8 @@ class SeparateRolesIT {
         assertThat(metadata.output()).contains("cyxcloud log recover --log");
     }
 
-    private static void assertBrokerKeepsPartitionsOfLostControllerLog(SeparateRoles cluster) throws Exception {
+    private static void assertBrokerKeepsPartitionsOfLostControllerLog(SeparateRoles cluster)
+            throws Exception {
         cluster.close();
         Path log = cluster.directory().resolve("broker");
         DirectoryTree.delete(log.resolve("__cluster_metadata-0"));
@@ -127,7 +139,9 @@ class SeparateRolesIT {
 
     private static void assertReadable(TestBucketClient objects) {
         for (String key : CLASSES) {
-            assertThat(objects.get(key)).as(key).isEqualTo(TestBucketClient.content(key, NINE_CHUNKS));
+            assertThat(objects.get(key))
+                    .as(key)
+                    .isEqualTo(TestBucketClient.content(key, NINE_CHUNKS));
         }
     }
 }

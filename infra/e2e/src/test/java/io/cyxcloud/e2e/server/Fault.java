@@ -18,7 +18,7 @@ enum Fault {
     POWER_CUT_DESTROYS_DISK(Scope.CLUSTER, on -> on.cutPower(on.disk()::replace)),
     POWER_CUT_AFTER_KEY_CHANGES(Scope.CLUSTER, KeyChanges::survivePowerCut),
     POWER_CUT_AFTER_TRUNCATION(Scope.CLUSTER, Injection::cutPowerAfterTruncation),
-POWER_CUT_DURING_CHECKPOINTS(Scope.CLUSTER, Injection::cutPowerDuringCheckpoints),
+    POWER_CUT_DURING_CHECKPOINTS(Scope.CLUSTER, Injection::cutPowerDuringCheckpoints),
     POWER_CUT_DURING_WRITE_BACK(Scope.CLUSTER, Injection::cutPowerDuringWriteBack),
     POWER_CUT_DURING_REPAIR(Scope.CLUSTER, Injection::cutPowerTwice),
 

@@ -3,9 +3,7 @@ package io.cyxcloud.e2e.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.server.broker.JournalFile;
-import io.cyxcloud.server.broker.recovery.ReplicaFiles;
 import io.cyxcloud.server.machine.disk.Disk;
-import io.cyxcloud.server.machine.log.core.BrokerIds;
 import io.cyxcloud.testkit.FileDamage;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.io.IOException;
@@ -14,8 +12,6 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Damages the object commands of killed servers, so that no replica is fit to lead. */
@@ -32,23 +28,20 @@ final class LeaderDamage {
                         .filter(disk -> Files.isDirectory(disk.log().resolve(TOPIC + "-0")))
                         .toList();
         assertThat(replicas).hasSize(3);
-        
+
         for (Disk disk : replicas) {
             JournalFile.replay(
                     disk.log()); // or it would mend the damage without the other replicas
-            
+
             Path segment =
                     Collections.max(
                             files(disk.log().resolve(TOPIC + "-0"), ".log"),
                             Comparator.comparingLong(file -> file.toFile().length()));
             TestServer.report(
-                    "flipping a bit of %s (%d bytes)"
-                            .formatted(segment, Files.size(segment)));
+                    "flipping a bit of %s (%d bytes)".formatted(segment, Files.size(segment)));
             FileDamage.FLIPPED.apply(segment, 0.2 + 0.3 * replicas.indexOf(disk));
         }
     }
-
-    
 
     private static List<Path> files(Path directory, String suffix) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {

@@ -45,7 +45,10 @@ class SlowDisksIT {
         }
     }
 
-    /** A write of any kind would make ext4 flush within five seconds. The backup is checked every 30 s. */
+    /**
+     * A write of any kind would make ext4 flush within five seconds. The backup is checked every 30
+     * s.
+     */
     private static void awaitRest(List<Path> disks) throws IOException {
         var last = new AtomicReference<>(DeviceWork.read(disks));
         await("a time without flushes")

@@ -216,8 +216,9 @@ public record BrokerDirectory(Path path) {
             if (strays.iterator().hasNext()) {
                 throw new OperatorException(
                         ("the controllers do not assign the partitions %s/*-stray to this broker. If they were"
-                                + " reassigned, delete them. If the controllers lost their log, keep this"
-                                + " directory, and run 'cyxcloud log recover' with empty brokers").formatted(path));
+                                        + " reassigned, delete them. If the controllers lost their log, keep this"
+                                        + " directory, and run 'cyxcloud log recover' with empty brokers")
+                                .formatted(path));
             }
         }
     }

@@ -107,13 +107,17 @@ public final class BrokerServer implements AutoCloseable {
     public static BrokerServer start(CyxConfig.Broker config, TlsFiles tls) {
         Path directory = config.dataDir().toAbsolutePath();
         BrokerDirectory files = new BrokerDirectory(directory);
-Set<String> topicIds;
-BrokerReserve reserve;
+        Set<String> topicIds;
+        BrokerReserve reserve;
         try {
             DurableFiles.createDirectories(directory);
             reserve = new BrokerReserve(directory);
             reserve.awaitSpace();
-            if (!files.recover()) { format(config, directory); } files.requireNoStrayPartitions(); topicIds = files.topicIds();
+            if (!files.recover()) {
+                format(config, directory);
+            }
+            files.requireNoStrayPartitions();
+            topicIds = files.topicIds();
         } catch (IOException e) {
             throw new OperatorException(
                     "cannot write to the broker directory " + directory + ": " + e, e);
@@ -124,7 +128,12 @@ BrokerReserve reserve;
         KafkaRaftServer server =
                 new KafkaRaftServer(KafkaConfig.fromProps(properties, false), Time.SYSTEM);
         server.startup();
- try { files.resolveStrayPartitions(topicIds); } catch (IOException | OperatorException e) { server.shutdown(); throw new OperatorException("the broker cannot start: " + e.getMessage(), e); }
+        try {
+            files.resolveStrayPartitions(topicIds);
+        } catch (IOException | OperatorException e) {
+            server.shutdown();
+            throw new OperatorException("the broker cannot start: " + e.getMessage(), e);
+        }
         LOG.info("broker listens on {}:{}", config.host(), config.port());
         reserve.start();
         return new BrokerServer(server, reserve);
@@ -307,7 +316,10 @@ BrokerReserve reserve;
                                 "initial.broker.registration.timeout.ms",
                                 String.valueOf(Integer.MAX_VALUE)),
                         // the kernel sizes the sockets' buffers (D466)
-Map.entry("socket.send.buffer.bytes", "-1"),Map.entry("socket.receive.buffer.bytes", "-1"),Map.entry("replica.socket.receive.buffer.bytes", "-1"),Map.entry("num.network.threads", "2"),
+                        Map.entry("socket.send.buffer.bytes", "-1"),
+                        Map.entry("socket.receive.buffer.bytes", "-1"),
+                        Map.entry("replica.socket.receive.buffer.bytes", "-1"),
+                        Map.entry("num.network.threads", "2"),
                         // a request handler blocks while it syncs
                         Map.entry("num.io.threads", "8"),
                         Map.entry("num.recovery.threads.per.data.dir", "2"),

@@ -69,8 +69,6 @@ public final class TopicDefinition {
         return TRANSIENT.stream().anyMatch(topic -> topic.name().equals(name));
     }
 
-    
-
     /** Returns whether Kafka deletes the topic's oldest records when it exceeds a size. */
     public static boolean expiresBySize(Topic<?> topic) {
         return topic.retention() == Topic.TopicRetention.DAYS || topic.equals(Topics.QUARANTINE);

@@ -54,7 +54,7 @@ final class WriteBehindChannel extends FileChannel {
     }
 
     @SuppressWarnings("ByteBufferBackingArray") // a tail starts at the start of its array
-@Override
+    @Override
     public synchronized int write(ByteBuffer source) throws IOException {
         if (!file.isOpen()) {
             throw new ClosedChannelException();

@@ -34,7 +34,7 @@ public final class CheckpointLeader implements Checkpointer, AutoCloseable {
     private static final Duration FIRST_STEP_DELAY = Duration.ofSeconds(5);
 
     /** Each status wakes the disks. The alert on the recovery point allows twice this time. */
-private static final Duration STATUS_INTERVAL_MAX = Duration.ofMinutes(5);
+    private static final Duration STATUS_INTERVAL_MAX = Duration.ofMinutes(5);
 
     private static final Duration CHECKPOINT_BACKOFF_MAX = Duration.ofMinutes(10);
 
@@ -55,7 +55,7 @@ private static final Duration STATUS_INTERVAL_MAX = Duration.ofMinutes(5);
 
     private volatile CheckpointStatus status;
     private CheckpointStatus published = CheckpointStatus.NONE;
-private String activity = "";
+    private String activity = "";
     private long publishedNs = System.nanoTime();
     private boolean configured;
 
@@ -192,7 +192,7 @@ private String activity = "";
         steps.saveChanges();
         cycle.measure();
         requests.complete();
-published = CheckpointStatus.NONE; // the requester waits for the next status
+        published = CheckpointStatus.NONE; // the requester waits for the next status
     }
 
     private void requireLeader() {

@@ -34,7 +34,7 @@ final class StepWriter implements AutoCloseable {
     private final TruncatedTopics topics;
     private final LogReader reader;
     private final LogChanges changes;
-private final long reportedMs;
+    private final long reportedMs;
     private @Nullable LogExport export;
     private @Nullable Map<TopicPartition, Long> scanned;
     private boolean unsaved;
@@ -54,7 +54,7 @@ private final long reportedMs;
         this.changes = new LogChanges(reader);
         this.changedMs = Math.min(before.changedMs(), System.currentTimeMillis());
         this.reportedMs = before.atMs();
-this.recoveryPointMs = before.recoveryPointMs();
+        this.recoveryPointMs = before.recoveryPointMs();
     }
 
     /** Writes a step if a client has changed something since the last one. */

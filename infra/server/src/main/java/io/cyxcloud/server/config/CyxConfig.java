@@ -508,7 +508,8 @@ public record CyxConfig(
                     @Default("16KiB")
                     ByteSize inlineSizeMax,
             @Doc("age at which inline objects are moved into packs and small packs are merged")
-                    @Default("10s") Duration packAfter,
+                    @Default("10s")
+                    Duration packAfter,
             @Doc("how often the background packer looks for objects and packs to rewrite")
                     @Default("15s")
                     Duration packEvery,

@@ -1,7 +1,6 @@
 package io.cyxcloud.server.roles;
 
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.server.backup.BackupStore;
 import io.cyxcloud.server.backup.LogBackup;
 import io.cyxcloud.server.backup.LogIdentity;
 import io.cyxcloud.server.backup.core.LogId;
@@ -21,7 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Stops a metadata instance whose log was created empty over nodes that hold the backup of another
  * log. That log would treat their shards as garbage, days later. The nodes become known only
- * through their heartbeats, so the check runs in the background, until it finds either log. A new log serves no bucket before the nodes have responded. Thread-safe.
+ * through their heartbeats, so the check runs in the background, until it finds either log. A new
+ * log serves no bucket before the nodes have responded. Thread-safe.
  */
 final class EmptyLogGuard implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmptyLogGuard.class);
@@ -52,13 +52,18 @@ final class EmptyLogGuard implements AutoCloseable {
      * @param refuse receives the reason why the instance must stop, on the guard's thread
      */
     void start(NodeFiles nodes, Consumer<String> refuse) {
-        thread = Thread.ofPlatform().daemon().name("empty-log-guard").start(() -> run(nodes, refuse));
+        thread =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("empty-log-guard")
+                        .start(() -> run(nodes, refuse));
     }
 
     /** Returns why the instance must neither serve buckets nor write a backup; empty if it may. */
     Optional<String> hold() {
         return isHeld
-                ? Optional.of("the log is new, and waits for the storage nodes to show that they hold no other log")
+                ? Optional.of(
+                        "the log is new, and waits for the storage nodes to show that they hold no other log")
                 : Optional.empty();
     }
 
@@ -77,17 +82,29 @@ final class EmptyLogGuard implements AutoCloseable {
 
     @Override
     public void close() {
-        Thread started = thread; if (started == null) { return; } started.interrupt(); try { started.join(STOP_MAX.toMillis());
+        Thread started = thread;
+        if (started == null) {
+            return;
+        }
+        started.interrupt();
+        try {
+            started.join(STOP_MAX.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
     private void run(NodeFiles nodes, Consumer<String> refuse) {
-        for (long waitMs = isHeld ? 0 : RETRY_MS_MIN; ; waitMs = isHeld ? HELD_RETRY_MS : Math.clamp(2 * waitMs, RETRY_MS_MIN, RETRY_MS_MAX)) {
+        for (long waitMs = isHeld ? 0 : RETRY_MS_MIN;
+                ;
+                waitMs =
+                        isHeld
+                                ? HELD_RETRY_MS
+                                : Math.clamp(2 * waitMs, RETRY_MS_MIN, RETRY_MS_MAX)) {
             try {
                 Thread.sleep(waitMs);
-                isHeld = isHeld && !hasHadLeader() && ownLog().generation() == 0 && !nodes.isEmpty();
+                isHeld =
+                        isHeld && !hasHadLeader() && ownLog().generation() == 0 && !nodes.isEmpty();
                 List<LogId> found = LogBackup.logs(nodes);
                 if (!found.isEmpty()) {
                     Optional<String> refusal = refusal(ownLog(), found);

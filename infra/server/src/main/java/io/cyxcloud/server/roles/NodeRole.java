@@ -16,7 +16,6 @@ import io.cyxcloud.server.wiring.MetadataShardSource;
 import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.engine.api.EngineHealth;
-import io.cyxcloud.shardstore.engine.index.DamageSigns;
 import io.cyxcloud.shardstore.kafka.EventLogShardSink;
 import io.cyxcloud.shardstore.node.NodeIdentity;
 import io.cyxcloud.shardstore.node.StorageNode;
@@ -35,9 +34,7 @@ import java.util.Optional;
 public final class NodeRole {
     private NodeRole() {}
 
-    /**
-     * Starts the node of a server's disk, whose label vouches for the directory. 
-     */
+    /** Starts the node of a server's disk, whose label vouches for the directory. */
     public static AutoCloseable startOnLabelledDisk(CyxConfig config, ProcessContext context)
             throws Exception {
         CyxConfig.Node node = config.node();
@@ -94,7 +91,8 @@ public final class NodeRole {
             parts.add(reconciliation(config, context, nodeConfig.id(), started));
             meters.watch(parts.add(context.meters()), started);
             HealthChecks health = context.healthChecks();
-            if (isLabelled) { var _ = health.register(node.id(), () -> readinessProblem(started));
+            if (isLabelled) {
+                var _ = health.register(node.id(), () -> readinessProblem(started));
                 // The server is ready without this node, which may never finish stopping.
                 var _ = parts.<AutoCloseable>add(() -> health.remove(node.id()));
             } else {
@@ -135,7 +133,10 @@ public final class NodeRole {
                     "no relay in node.relays accepted this node; see its log for the reason");
         }
         return switch (node.disks().health()) {
-            case EngineHealth.Healthy(), EngineHealth.Degraded _ -> node.disks().engines().stream().flatMap(engine -> engine.damage().reopenReason().stream()).findFirst();
+            case EngineHealth.Healthy(), EngineHealth.Degraded _ ->
+                    node.disks().engines().stream()
+                            .flatMap(engine -> engine.damage().reopenReason().stream())
+                            .findFirst();
             case EngineHealth.Failed(String reason) -> Optional.of(reason);
         };
     }

@@ -98,7 +98,9 @@ final class PlacementRole {
             String name,
             CyxConfig config,
             ProcessContext context,
-            PlacementService service, EmptyLogGuard guard, ClusterFiles files,
+            PlacementService service,
+            EmptyLogGuard guard,
+            ClusterFiles files,
             CloseableStack parts)
             throws IOException {
         CheckpointContext checkpoints =
@@ -125,7 +127,11 @@ final class PlacementRole {
                         new FileReencodingTask(
                                 files, context.cluster()::map, config.repair().reencodeAfter()));
         CheckpointLoop loop =
-                parts.add(CheckpointLoop.start(checkpoints, () -> service.isLeader() && guard.hold().isEmpty(), tasks));
+                parts.add(
+                        CheckpointLoop.start(
+                                checkpoints,
+                                () -> service.isLeader() && guard.hold().isEmpty(),
+                                tasks));
         CheckpointMeters.watch(parts.add(context.meters()), loop::status);
     }
 
@@ -157,7 +163,9 @@ final class PlacementRole {
             parts.add(new RetentionBackstop(context.kafka()));
             NodeCheckpoints checkpoints = parts.add(new NodeCheckpoints(config, context));
             // A server compares its log with its disks' labels before it starts any role.
-            var guard = new EmptyLogGuard(context.kafka(), config.log().checkpoints() && !context.hasManyRoles());
+            var guard =
+                    new EmptyLogGuard(
+                            context.kafka(), config.log().checkpoints() && !context.hasManyRoles());
             service =
                     parts.add(
                             PlacementService.start(
@@ -165,7 +173,8 @@ final class PlacementRole {
                                     context.kafka(),
                                     context.foregroundLog(),
                                     context.traces().ofMetadata(meters),
-                                    checkpoints, guard::hold));
+                                    checkpoints,
+                                    guard::hold));
             parts.onAbandon(service::abandon);
             parts.add(context.attachMetadata(service));
             ClusterFiles files =

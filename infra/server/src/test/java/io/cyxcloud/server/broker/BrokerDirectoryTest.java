@@ -24,12 +24,15 @@ class BrokerDirectoryTest {
 
         Path only = Files.move(kept, root.resolve("kept-0.2-stray"));
         var _ = partition(kept, "recreated");
-        assertThatThrownBy(() -> directory.resolveStrayPartitions(before)).hasMessageContaining("log recover");
+        assertThatThrownBy(() -> directory.resolveStrayPartitions(before))
+                .hasMessageContaining("log recover");
         assertThat(only).exists();
     }
 
     private static Path partition(Path path, String topicId) throws IOException {
-        Files.writeString(Files.createDirectory(path).resolve("partition.metadata"), "version: 0\ntopic_id: " + topicId);
+        Files.writeString(
+                Files.createDirectory(path).resolve("partition.metadata"),
+                "version: 0\ntopic_id: " + topicId);
         return path;
     }
 }

@@ -206,8 +206,6 @@ final class ProjectionLogReader implements AutoCloseable {
         return records.isEmpty() ? 0 : records.getLast().timestamp();
     }
 
-    
-
     /** Other topics fill tables of recent events, or have their whole state in the last record. */
     private static boolean mustBeComplete(TopicPartition partition) {
         return ProjectedTopics.ALL.stream()

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * A route that rejects queries about buckets, with which every S3 request begins, while there is a
  * reason to. Thread-safe.
  */
-public record HeldRoute(MetadataRoute route, Supplier<Optional<String>> reason) implements MetadataRoute {
+public record HeldRoute(MetadataRoute route, Supplier<Optional<String>> reason)
+        implements MetadataRoute {
     @Override
     public MetadataResponse query(MetadataQuery query, Duration within) {
         return rejection(query).orElseGet(() -> route.query(query, within));
@@ -25,7 +26,8 @@ public record HeldRoute(MetadataRoute route, Supplier<Optional<String>> reason) 
     }
 
     @Override
-    public Optional<CompletableFuture<Supplier<MetadataResponse>>> whenCurrent(MetadataQuery query) {
+    public Optional<CompletableFuture<Supplier<MetadataResponse>>> whenCurrent(
+            MetadataQuery query) {
         return rejection(query).isPresent() ? Optional.empty() : route.whenCurrent(query);
     }
 

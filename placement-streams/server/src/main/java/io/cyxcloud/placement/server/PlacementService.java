@@ -92,7 +92,9 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
             KafkaAccess kafka,
             EventLog log,
             QueryListener listener,
-            CheckpointSource checkpoints, Supplier<Optional<String>> hold) { this.endpoint = config.endpoint();
+            CheckpointSource checkpoints,
+            Supplier<Optional<String>> hold) {
+        this.endpoint = config.endpoint();
         this.log = log;
         FoldLimits limits = limits(config.rules(), log);
         stores =
@@ -121,13 +123,15 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
                         folds::group, served, config.endpoint(), endOffsets::timeSinceLastResponse);
         queries =
                 new ObservedRoute(
-                        new HeldRoute(new QueryService(
-                                served,
-                                endOffsets,
-                                owners,
-                                partition ->
-                                        appendIdleTick(log, partition)
-                                                .thenApply(LogPosition::offset)), hold),
+                        new HeldRoute(
+                                new QueryService(
+                                        served,
+                                        endOffsets,
+                                        owners,
+                                        partition ->
+                                                appendIdleTick(log, partition)
+                                                        .thenApply(LogPosition::offset)),
+                                hold),
                         listener);
         try {
             server = new QueryServer(config.listenEndpoint(), config.tls(), queries);
@@ -176,7 +180,9 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
             KafkaAccess kafka,
             EventLog log,
             QueryListener listener,
-            CheckpointSource checkpoints, Supplier<Optional<String>> hold) { return new PlacementService(config, kafka, log, listener, checkpoints, hold);
+            CheckpointSource checkpoints,
+            Supplier<Optional<String>> hold) {
+        return new PlacementService(config, kafka, log, listener, checkpoints, hold);
     }
 
     /**

@@ -150,15 +150,21 @@ public final class StorageNode implements AutoCloseable {
         this.resources = resources;
     }
 
-    private void startServing(
-            ShardEventSink eventSink, DuplicateNodeMonitor duplicates)
+    private void startServing(ShardEventSink eventSink, DuplicateNodeMonitor duplicates)
             throws IOException {
         listener.start();
         disks.start();
         HeartbeatSender heartbeat =
                 resources.add(
                         new HeartbeatSender(config.id().value(), eventSink, this::buildHeartbeat));
-        damage = new DamageCheck(config.id(), disks.engines(), disks, disks.directories(), eventSink, heartbeat::sendNow);
+        damage =
+                new DamageCheck(
+                        config.id(),
+                        disks.engines(),
+                        disks,
+                        disks.directories(),
+                        eventSink,
+                        heartbeat::sendNow);
         heartbeat.start(config.limits().heartbeatPeriod());
         var _ =
                 duplicates
@@ -186,7 +192,8 @@ public final class StorageNode implements AutoCloseable {
     }
 
     /** Returns the check whose state the heartbeats report. The caller must run it. */
- public DamageCheck damageCheck() { return Objects.requireNonNull(damage);
+    public DamageCheck damageCheck() {
+        return Objects.requireNonNull(damage);
     }
 
     /** Returns the disks, for inventories and audits. */

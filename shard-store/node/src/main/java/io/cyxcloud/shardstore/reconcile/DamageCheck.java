@@ -49,7 +49,11 @@ public final class DamageCheck {
     private volatile boolean isPending;
 
     /** Takes the open disks of a node. A sign of damage on one of them causes a check of all. */
-    public DamageCheck(NodeId self, List<ShardEngine> engines, LocalShards shards, List<Path> directories,
+    public DamageCheck(
+            NodeId self,
+            List<ShardEngine> engines,
+            LocalShards shards,
+            List<Path> directories,
             ShardEventSink eventSink,
             Runnable onChecked) {
         this.self = self;
@@ -66,16 +70,14 @@ public final class DamageCheck {
      */
     public int progress(int scrubPermille) {
         boolean isChecked = isInventoryChecked; // read first, because it is written last
-        if ((isChecked && hasSign())
-                || isPending
-                || isEndUnreported.getAndSet(false)) {
+        if ((isChecked && hasSign()) || isPending || isEndUnreported.getAndSet(false)) {
             return Heartbeat.SUSPECT;
         }
         return isChecked ? scrubPermille : Heartbeat.UNCHECKED;
     }
 
     private boolean hasSign() {
-        return engines.stream().anyMatch(engine ->  engine.damage().isPresent());
+        return engines.stream().anyMatch(engine -> engine.damage().isPresent());
     }
 
     /** Takes note of new signs of damage. */
@@ -99,7 +101,8 @@ public final class DamageCheck {
     void step(IntSupplier lost, ReconcileSleeper sleeper) throws IOException {
         poll();
         // A ShardStored that is published again after a restart would undo an earlier report.
-        if ((isInventoryChecked && !isPending) || !engines.stream().allMatch(ShardEngine::hasReplayEnded)) {
+        if ((isInventoryChecked && !isPending)
+                || !engines.stream().allMatch(ShardEngine::hasReplayEnded)) {
             return;
         }
         int lostCount = lost.getAsInt();
@@ -114,9 +117,11 @@ public final class DamageCheck {
                     lostCount,
                     corruptCount);
             if (hasSign()) {
- return; // It may concern a shard that this pass had already read.
+                return; // It may concern a shard that this pass had already read.
             }
-            for (Path marker : markers) { Files.deleteIfExists(marker); }
+            for (Path marker : markers) {
+                Files.deleteIfExists(marker);
+            }
             isEndUnreported.set(true);
             isPending = false;
         }
@@ -126,11 +131,13 @@ public final class DamageCheck {
 
     private void request() {
         isPending = true;
-        for (Path marker : markers) { try {
-            DurableFiles.replace(marker, "");
-        } catch (IOException e) {
-            LOG.warn("cannot create {}: {}", marker, e.toString());
-        } }
+        for (Path marker : markers) {
+            try {
+                DurableFiles.replace(marker, "");
+            } catch (IOException e) {
+                LOG.warn("cannot create {}: {}", marker, e.toString());
+            }
+        }
     }
 
     /** Follows the index, which also lists the records that a scan of the segments would miss. */

@@ -90,7 +90,8 @@ final class DamageCheckTest {
     void diskStaysSuspectFromASignUntilAPassWithoutOne() throws IOException {
         try (ShardEngine engine = filled(root)) {
             Node node = new Node(engine, new HashSet<>());
-            DamageCheck check = new DamageCheck(NODE, List.of(engine), node, List.of(root), node, () -> {});
+            DamageCheck check =
+                    new DamageCheck(NODE, List.of(engine), node, List.of(root), node, () -> {});
             engine.endReplay();
             check.step(() -> 0, _ -> {});
             assertThat(check.progress(7)).isEqualTo(7);
@@ -115,7 +116,9 @@ final class DamageCheckTest {
         try (ShardEngine first = filled(directories.getFirst());
                 ShardEngine second = filled(directories.getLast())) {
             Node node = new Node(first, new HashSet<>());
-            var check = new DamageCheck(NODE, List.of(first, second), node, directories, node, () -> {});
+            var check =
+                    new DamageCheck(
+                            NODE, List.of(first, second), node, directories, node, () -> {});
             first.endReplay();
             check.step(() -> 0, _ -> {});
             assertThat(check.progress(7)).isEqualTo(Heartbeat.UNCHECKED);
@@ -171,7 +174,8 @@ final class DamageCheckTest {
                         InstantSource.system(),
                         ReconcileLimits.of(Duration.ofDays(1)),
                         _ -> {});
-        DamageCheck check = new DamageCheck(NODE, List.of(engine), node, List.of(directory), node, () -> {});
+        DamageCheck check =
+                new DamageCheck(NODE, List.of(engine), node, List.of(directory), node, () -> {});
         assertThat(check.progress(7)).isEqualTo(Heartbeat.UNCHECKED);
         engine.endReplay();
         check.step(round::reportLost, _ -> {});

@@ -173,7 +173,11 @@ final class PartitionRepair {
         }
         Path epochs = intact.directory().resolve(PartitionScan.EPOCHS);
         Map<String, Long> rows = CheckpointTable.read(epochs);
- if (rows.values().stream().allMatch(offset -> offset > start)) { writeEpochs(intact.directory(), intact.copy().runs()); } else { CheckpointTable.write(epochs, rows); }
+        if (rows.values().stream().allMatch(offset -> offset > start)) {
+            writeEpochs(intact.directory(), intact.copy().runs());
+        } else {
+            CheckpointTable.write(epochs, rows);
+        }
     }
 
     static void writeEpochs(Path directory, List<Run> runs) throws IOException {

@@ -2,7 +2,6 @@ package io.cyxcloud.server.status.core;
 
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.server.machine.core.DiskName;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -80,7 +80,10 @@ class ReplicaRecoveryTest {
         Path epochs = files.directory(PLAIN).resolve(PartitionScan.EPOCHS);
         Map<String, Long> complete = CheckpointTable.read(epochs);
         var log = files.scanner().open(PLAIN).readFrom(0).copy();
-        for (Map<String, Long> trimmed : List.of(Map.<String, Long>of(), Map.of(String.valueOf(log.lastEpoch()), log.end()))) {
+        for (Map<String, Long> trimmed :
+                List.of(
+                        Map.<String, Long>of(),
+                        Map.of(String.valueOf(log.lastEpoch()), log.end()))) {
             CheckpointTable.write(epochs, trimmed);
             recoverAll();
             assertThat(CheckpointTable.read(epochs)).isEqualTo(complete);

@@ -259,7 +259,11 @@ class StatusFoldsTest {
     private static HealthVerdict verdict(NodeHealth firstNodeHealth, int nodes, ChunkCount count) {
         ClusterMap map = map(1, nodes, firstNodeHealth);
         NodesFold fold = new NodesFold();
-        fold.apply(map); for (int i = 0; i < nodes; i++) { fold.apply(heartbeat(i, 1), T); } return HealthVerdict.of(map, fold.nodes(), RedundancySummary.of(List.of(count), 0));
+        fold.apply(map);
+        for (int i = 0; i < nodes; i++) {
+            fold.apply(heartbeat(i, 1), T);
+        }
+        return HealthVerdict.of(map, fold.nodes(), RedundancySummary.of(List.of(count), 0));
     }
 
     private static ChunkCount count(

@@ -67,7 +67,11 @@ public final class SeparateRoles extends TestCluster {
         }
     }
 
-    private record Role(RoleKind kind, int port, ConfigLoader config) { ConfigLoader with(String... settings) { return config.copy().flags(List.of(settings)); } }
+    private record Role(RoleKind kind, int port, ConfigLoader config) {
+        ConfigLoader with(String... settings) {
+            return config.copy().flags(List.of(settings));
+        }
+    }
 
     private final Layout layout;
     private final Path files;
@@ -143,22 +147,32 @@ public final class SeparateRoles extends TestCluster {
         if (layout.processes() || role.kind() == RoleKind.BROKER) {
             var _ = startProcess(name, settings);
         } else {
-            running.put(name, role.kind().start(role.with(settings).load(), requireNonNull(context)));
+            running.put(
+                    name, role.kind().start(role.with(settings).load(), requireNonNull(context)));
         }
     }
 
     /** Starts a stopped role in a process of its own, and returns at once. */
     public CommandProcess startProcess(String name, String... settings) throws IOException {
         Role role = role(name);
-        var process = CommandProcess.role(files, name, role.kind(), role.with(settings), CommandProcess.SHORT_LIVED);
+        var process =
+                CommandProcess.role(
+                        files, name, role.kind(), role.with(settings), CommandProcess.SHORT_LIVED);
         running.put(name, process);
         return process;
     }
 
     /** Stops the roles in this process, and restarts the only broker with empty topics. */
- public void replaceLog() throws Exception { inParallel(running.keySet().stream().filter(name -> !(running.get(name) instanceof CommandProcess)).toList(), this::stop); requireNonNull(context).close(); stop("broker");
+    public void replaceLog() throws Exception {
+        inParallel(
+                running.keySet().stream()
+                        .filter(name -> !(running.get(name) instanceof CommandProcess))
+                        .toList(),
+                this::stop);
+        requireNonNull(context).close();
+        stop("broker");
         DirectoryTree.delete(directory().resolve("broker"));
-        
+
         start("broker");
         var _ = connect();
     }
@@ -229,7 +243,8 @@ public final class SeparateRoles extends TestCluster {
         for (RoleKind kind : List.of(RoleKind.values()).reversed()) {
             List<String> names = names(kind).stream().filter(running::containsKey).toList();
             if (kind == RoleKind.BROKER && context != null) {
-                context.close(); context = null;
+                context.close();
+                context = null;
                 names.forEach(name -> process(name).stop());
             }
             inParallel(names, this::stop);
@@ -315,7 +330,9 @@ public final class SeparateRoles extends TestCluster {
             var _ = broker.createTopics();
         }
         var _ = new LoggedSchemas(kafka()).publish(SchemaBundle.events());
-        context = ProcessContext.connect(config, true, TestServer::report); return context; }
+        context = ProcessContext.connect(config, true, TestServer::report);
+        return context;
+    }
 
     private void startInThisProcess() throws Exception {
         ProcessContext connected = connect();

@@ -53,8 +53,10 @@ public abstract sealed class TestCluster implements Closeable
                         List.of(
                                 "node.capacity=4GiB",
                                 "kafka.waitMax=3m",
-// Features must work across partitions, although a server starts with one.
-"kafka.objectPartitions=4", "kafka.chunkPartitions=4",
+                                // Features must work across partitions, although a server starts
+                                // with one.
+                                "kafka.objectPartitions=4",
+                                "kafka.chunkPartitions=4",
                                 // Bodies stay where a test put them, unless it deletes from a pack.
                                 "ingest.packAfter=1d",
                                 // The only shards are those that a test writes.

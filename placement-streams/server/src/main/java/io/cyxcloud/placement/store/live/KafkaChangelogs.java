@@ -31,7 +31,7 @@ public final class KafkaChangelogs implements Changelogs {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final KafkaAccess kafka;
-private final AtomicReference<@Nullable Uuid> firstLogId = new AtomicReference<>();
+    private final AtomicReference<@Nullable Uuid> firstLogId = new AtomicReference<>();
     private final BurstClient<Admin> admin;
     private final ReentrantLock cursorLock = new ReentrantLock();
     private final BurstClient<RecordCursor> cursor; // used under cursorLock
@@ -59,15 +59,20 @@ private final AtomicReference<@Nullable Uuid> firstLogId = new AtomicReference<>
     }
 
     /** Fails for good once the whole log has been replaced, so that no store is opened empty. */
-@Override
+    @Override
     public String topicId(TopicPartition changelog) throws IOException {
-String identity = Topics.LOG_INTEGRITY.name();
+        String identity = Topics.LOG_INTEGRITY.name();
         var topics =
                 admin.use(client ->
-                        await(client.describeTopics(List.of(changelog.topic(), identity)).allTopicNames()));
+                        await(
+                                client.describeTopics(List.of(changelog.topic(), identity))
+                                        .allTopicNames()));
         Uuid logId = Objects.requireNonNull(topics.get(identity)).topicId();
- if (!firstLogId.compareAndSet(null, logId) && !logId.equals(firstLogId.get())) { throw new IOException("the brokers have another log than at this instance's start. Stop all roles, and restore a lost log with 'cyxcloud log recover'"); }
- return Objects.requireNonNull(topics.get(changelog.topic())).topicId().toString();
+        if (!firstLogId.compareAndSet(null, logId) && !logId.equals(firstLogId.get())) {
+            throw new IOException(
+                    "the brokers have another log than at this instance's start. Stop all roles, and restore a lost log with 'cyxcloud log recover'");
+        }
+        return Objects.requireNonNull(topics.get(changelog.topic())).topicId().toString();
     }
 
     @Override

@@ -140,7 +140,11 @@ final class DiskMaintenanceTest {
 
         // Holding the monitor keeps the scrub in its wait until it is seen there.
         synchronized (engine.priority()) {
-            await().atMost(TIMEOUT).until(() -> Thread.getAllStackTraces().values().stream().map(Arrays::toString).anyMatch(stack -> stack.matches(".*yieldAfterStep.*scrub.*")));
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            Thread.getAllStackTraces().values().stream()
+                                    .map(Arrays::toString)
+                                    .anyMatch(stack -> stack.matches(".*yieldAfterStep.*scrub.*")));
         }
         request.complete(null);
     }
