@@ -135,6 +135,7 @@ public final class NodeRole {
         return switch (node.disks().health()) {
             case EngineHealth.Healthy(), EngineHealth.Degraded _ ->
                     node.disks().engines().stream()
+                            .filter(engine -> !engine.isLost())
                             .flatMap(engine -> engine.damage().reopenReason().stream())
                             .findFirst();
             case EngineHealth.Failed(String reason) -> Optional.of(reason);

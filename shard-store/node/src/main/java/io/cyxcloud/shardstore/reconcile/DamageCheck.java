@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +78,15 @@ public final class DamageCheck {
     }
 
     private boolean hasSign() {
-        return engines.stream().anyMatch(engine -> engine.damage().isPresent());
+        return engines.stream().anyMatch(engine -> !engine.isLost() && engine.damage().isPresent());
+    }
+
+    /** A lost disk has reported all its shards, and must not keep the others under check. */
+    private List<Path> usableMarkers() {
+        return IntStream.range(0, markers.size())
+                .filter(i -> !engines.get(i).isLost())
+                .mapToObj(markers::get)
+                .toList();
     }
 
     /** Takes note of new signs of damage. */
@@ -88,7 +97,7 @@ public final class DamageCheck {
                 var _ = engine.damage().take();
             }
         }
-        if (markers.stream().anyMatch(Files::exists)) {
+        if (usableMarkers().stream().anyMatch(Files::exists)) {
             isPending = true;
         }
     }
@@ -119,7 +128,7 @@ public final class DamageCheck {
             if (hasSign()) {
                 return; // It may concern a shard that this pass had already read.
             }
-            for (Path marker : markers) {
+            for (Path marker : usableMarkers()) {
                 Files.deleteIfExists(marker);
             }
             isEndUnreported.set(true);
@@ -131,7 +140,7 @@ public final class DamageCheck {
 
     private void request() {
         isPending = true;
-        for (Path marker : markers) {
+        for (Path marker : usableMarkers()) {
             try {
                 DurableFiles.replace(marker, "");
             } catch (IOException e) {
