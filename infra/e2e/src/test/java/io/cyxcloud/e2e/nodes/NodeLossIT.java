@@ -101,16 +101,16 @@ class NodeLossIT {
 
             AutoCloseable fifth = cluster.pull("m1-d8");
             cluster.awaitHealthy(9);
-            S3Exception unreadable =
-                    TestBucketClient.rejection(() -> objects.get("all/" + ONE_CHUNK));
-            assertThat(unreadable.statusCode()).isEqualTo(503);
-            assertThat(unreadable.awsErrorDetails().errorMessage()).contains("10");
-
+            // Until this event, the pulled disk may be degraded, and serve from its open files.
             chunkEvents.await(
                     chunks,
                     "lost",
                     event -> event instanceof ChunkLost lost && lost.availableCount() == 9);
 
+            S3Exception unreadable =
+                    TestBucketClient.rejection(() -> objects.get("all/" + ONE_CHUNK));
+            assertThat(unreadable.statusCode()).isEqualTo(503);
+            assertThat(unreadable.awsErrorDetails().errorMessage()).contains("10");
             assertThat(screen.fetch().get("redundancy").get("lost").asInt())
                     .isGreaterThanOrEqualTo(chunks.size());
 
