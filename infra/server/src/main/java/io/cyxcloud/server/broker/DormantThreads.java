@@ -2,6 +2,7 @@ package io.cyxcloud.server.broker;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.regex.Pattern;
 import org.apache.kafka.server.util.ShutdownableThread;
 
@@ -31,10 +32,14 @@ final class DormantThreads implements AutoCloseable {
         var _ = Thread.ofPlatform().daemon().name("log-timers").start(() -> run(adopted));
     }
 
-    private void run(List<ShutdownableThread> adopted) {
-        for (int i = 0; !closed && i < adopted.size(); i = (i + 1) % adopted.size()) {
-            adopted.get(i).doWork(); // waits for up to a second
-        }
+    void run(List<ShutdownableThread> adopted) {
+try {
+for (int i = 0; !closed && i < adopted.size(); i = (i + 1) % adopted.size()) {
+adopted.get(i).doWork(); // waits for up to a second
+}
+} catch (RejectedExecutionException _) {
+// The broker is stopping, and has closed a timer during that wait.
+}
     }
 
     @Override
