@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.log.StateRow;
 import io.cyxcloud.events.topic.Topic;
@@ -122,7 +124,8 @@ class CheckpointIT {
                 replacesADamagedCheckpoint();
                 replacesBothCheckpoints();
                 fencesAFormerLeader();
-                purgesOnRequest();
+                assertNoChunkWasReportedLost();
+purgesOnRequest();
             }
         }
     }
@@ -150,7 +153,19 @@ class CheckpointIT {
         assertReplayMatchesLiveState("from-checkpoint");
     }
 
-    private void skipsStepsUntilAClientWrites() throws Exception {
+    private void assertNoChunkWasReportedLost() {
+List<ChunkEvent> events = new ArrayList<>();
+var tail = new EventTail<>(context.kafka(), Topics.CHUNK_EVENTS, EventTail.From.BEGINNING);
+try {
+await().pollInSameThread().atMost(WAIT_MAX).until(() -> {
+tail.drain((_, _, event) -> events.add(event));
+return events.stream().anyMatch(ChunkEvent.ChunkReleased.class::isInstance);
+});
+} finally { tail.closeIdle(); }
+assertThat(events).noneMatch(ChunkEvent.ChunkLost.class::isInstance);
+}
+
+private void skipsStepsUntilAClientWrites() throws Exception {
         try (CheckpointLeader leader = leader(_ -> {})) {
             // Shard events of the last upload can still arrive. Those of the steps must not count.
             await().pollInSameThread()

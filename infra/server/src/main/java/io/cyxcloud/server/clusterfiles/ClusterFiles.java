@@ -105,7 +105,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
         this.keys = keys;
         this.inventory = ShardInventory.of(client, cluster::map);
         this.nodeFiles = new NodeFiles(inventory, keys, () -> {});
-        this.orphans = new OrphanStreams(nodeFiles, client, log, InstantSource.system());
+        this.orphans = new OrphanStreams(nodeFiles, metadata, client, log, InstantSource.system());
         // No broker disk gate: a checkpoint is what frees a full broker.
         var directory = new PlacedChunkDirectory(cluster, metadata);
         this.writer =

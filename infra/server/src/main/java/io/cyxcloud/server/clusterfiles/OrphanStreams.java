@@ -7,10 +7,12 @@ import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.shards.DataPathLog;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,6 +26,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Deletes system streams that belong to no file. Thread-safe.
@@ -34,9 +38,13 @@ import java.util.stream.Collectors;
  * this log uses.
  */
 final class OrphanStreams {
-    private static final int DIRECTORIES_MAX = 1_024;
+    private static final Logger LOG = LoggerFactory.getLogger(OrphanStreams.class);
+private static final int DIRECTORIES_MAX = 1_024;
+private static final Duration RELEASE_POLL = Duration.ofMillis(100);
+private static final int RELEASE_POLLS_MAX = 300;
 
     private final NodeFiles files;
+private final Metadata metadata;
     private final ShardClient client;
     private final DataPathLog log;
     private final InstantSource clock;
@@ -47,8 +55,8 @@ final class OrphanStreams {
 
     private Map<StreamId, Long> fragmentSinceMs = Map.of(); // guarded by this
 
-    OrphanStreams(NodeFiles files, ShardClient client, DataPathLog log, InstantSource clock) {
-        this.files = files;
+    OrphanStreams(NodeFiles files, Metadata metadata, ShardClient client, DataPathLog log, InstantSource clock) {
+        this.files = files; this.metadata = metadata;
         this.client = client;
         this.log = log;
         this.clock = clock;
@@ -77,23 +85,22 @@ final class OrphanStreams {
                 files.writes(
                         new RangeListing(
                                 unknown, all.nodeCount(), all.unreachable(), all.writeQuorum()));
-        Set<String> names = new TreeSet<>();
+        Set<String> names = new TreeSet<>(); List<StreamShards> orphans = new ArrayList<>();
         for (NodeFiles.Write write : writes.complete()) {
             if (write.name().startsWith(prefix) && obsolete.test(write.name())) {
-                delete(write.shards());
+                orphans.add(write.shards());
                 onDeleted(write.name());
                 names.add(write.name());
             }
         }
         if (all.unreachable().isEmpty()) {
-            removeFragments(range, writes.unreadable(), committed);
-        }
+            orphans.addAll(expiredFragments(range, writes.unreadable(), committed)); }
+delete(orphans);
         return List.copyOf(names);
     }
 
-    private void removeFragments(
-            ShardRange range, List<StreamShards> fragments, Set<StreamId> committed)
-            throws IOException {
+    private List<StreamShards> expiredFragments(
+            ShardRange range, List<StreamShards> fragments, Set<StreamId> committed) { List<StreamShards> expired = new ArrayList<>();
         Set<Long> directories =
                 committed.stream().map(FileStreamIds::directory).collect(Collectors.toSet());
         long nowMs = clock.millis();
@@ -105,37 +112,43 @@ final class OrphanStreams {
             seen.put(fragment.stream(), sinceMs);
             if (nowMs - sinceMs > FileStream.LEASE.toMillis()
                     && (directories.contains(directory) || emptied.containsKey(directory))) {
-                delete(fragment);
+                expired.add(fragment);
             }
         }
-        fragmentSinceMs = seen;
+        fragmentSinceMs = seen; return expired;
     }
 
     /**
      * The event releases the stream's rows, so that repair ignores it and nodes that are down
      * delete their shards later. The direct deletions cover shards that the metadata never saw.
      */
-    private void delete(StreamShards stream) throws IOException {
-        ChunkId chunk = new ChunkId(stream.stream(), 0);
-        try {
-            var _ = log.append(new StreamAbandoned(stream.stream(), clock.millis())).get();
-            List<CompletableFuture<Void>> deletions = new ArrayList<>();
-            for (StreamShards.Copy copy : stream.shards()) {
-                NodeInfo node = copy.node();
-                deletions.add(
-                        client.delete(
-                                node.id(), node.endpoint(), new ShardId(chunk, copy.index())));
-            }
-            for (CompletableFuture<Void> deletion : deletions) {
-                deletion.get();
-            }
-        } catch (ExecutionException e) {
-            throw new IOException(
-                    "cannot delete orphaned stream %s: %s".formatted(stream.stream(), e.getCause()),
+    private void delete(List<StreamShards> streams) throws IOException {
+try {
+for (StreamShards stream : streams) {
+var _ = log.append(new StreamAbandoned(stream.stream(), clock.millis())).get();
+}
+awaitRelease(streams);
+for (StreamShards stream : streams) {
+ChunkId chunk = new ChunkId(stream.stream(), 0);
+CompletableFuture.allOf(stream.shards().stream().map(copy -> client.delete(copy.node().id(), copy.node().endpoint(), new ShardId(chunk, copy.index()))).toArray(CompletableFuture<?>[]::new)).get();
+}
+} catch (ExecutionException e) {
+throw new IOException("cannot delete orphaned streams: " + e.getCause(),
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while deleting orphaned streams");
         }
     }
+
+/** A chunk whose shards are deleted before its release would be reported as lost. */
+private void awaitRelease(List<StreamShards> streams) throws InterruptedException {
+int pollCount = 0;
+for (StreamShards stream : streams) {
+while (pollCount < RELEASE_POLLS_MAX && !metadata.chunks(stream.stream(), 0, 1).isEmpty()) {
+pollCount++;
+Thread.sleep(RELEASE_POLL);
+}}
+if (pollCount == RELEASE_POLLS_MAX) { LOG.warn("Deleting obsolete backup files that the metadata has not released yet"); }
+}
 }

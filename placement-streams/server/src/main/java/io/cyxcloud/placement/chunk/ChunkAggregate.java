@@ -17,6 +17,7 @@ import io.cyxcloud.placement.chunk.core.ChunkDecision;
 import io.cyxcloud.placement.chunk.core.GarbageDecider;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.chunk.core.GenerationDecider;
+import io.cyxcloud.placement.chunk.core.StreamFold;
 import io.cyxcloud.placement.chunk.core.UnavailableNodes;
 import io.cyxcloud.placement.runtime.Aggregate;
 import io.cyxcloud.placement.runtime.Change;
@@ -61,6 +62,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     private final ChunkView view;
     private final OnDemandPunctuator sweepPunctuator;
     private final OnDemandPunctuator scanPunctuator;
+private volatile long logMs;
 
     /**
      * Opens a partition.
@@ -125,7 +127,10 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
         return isDeletionHeld() || !(trims.isPending() || tables.hasDue(watermarks.timeMs()));
     }
 
-    private Change<Void> decidePlacement(PlacementEvent event, InputRecord at) {
+    @Override
+public boolean isGarbage(StreamRow stream) { return !isDeletionHeld() && StreamFold.isGarbage(stream, logMs, limits); }
+
+private Change<Void> decidePlacement(PlacementEvent event, InputRecord at) {
         return change(
                 event instanceof PlacementEvent.Reencoding step
                         ? GenerationDecider.decide(tables, step, limits)
@@ -231,7 +236,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
      * Schedules the punctuators that have work. Work becomes due only when rows change, since log
      * time is stored in a row too.
      */
-    private void wakePunctuators() {
+    private void wakePunctuators() { logMs = watermarks.timeMs();
         if (hasSweepWork()) {
             sweepPunctuator.wake();
         }

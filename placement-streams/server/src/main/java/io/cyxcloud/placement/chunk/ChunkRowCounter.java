@@ -1,10 +1,14 @@
 package io.cyxcloud.placement.chunk;
 
+import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.events.state.ChunkRow;
+import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.placement.chunk.core.ChunkTally;
 import io.cyxcloud.placement.chunk.core.UnavailableNodes;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
+import io.cyxcloud.placement.store.Rows;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Bytes;
@@ -15,17 +19,26 @@ import org.apache.kafka.common.utils.Bytes;
  */
 final class ChunkRowCounter implements CachedRowCounter.Tally<List<ChunkCount>> {
     private final ChunkTally tally;
-    private final Supplier<UnavailableNodes> unavailable;
+    private final Rows rows;
+private final ChunkStatus status;
 
-    ChunkRowCounter(Supplier<UnavailableNodes> unavailable, List<NodeInfo> nodes) {
+ChunkRowCounter(Rows rows, ChunkStatus status, List<NodeInfo> nodes) {
         this.tally = new ChunkTally(nodes);
-        this.unavailable = unavailable;
+        this.rows = rows; this.status = status;
     }
 
     @Override
     public void add(Bytes key, byte[] row) {
-        tally.add(ChunkView.CHUNK.decode(row), unavailable.get());
-    }
+        ChunkRow chunk = ChunkView.CHUNK.decode(row);
+if (!isDeleted(key, chunk)) { tally.add(chunk, status.unavailable()); }
+}
+
+/** A replay folds the deletions of shards before garbage collection releases them again. */
+private boolean isDeleted(Bytes key, ChunkRow chunk) {
+if (chunk.holders().stream().noneMatch(holder -> holder.state() == ShardState.GONE)) { return false; }
+StreamRow stream = rows.find(ChunkTables.STREAM, ChunkKeys.stream(ChunkKeys.chunkStream(key)));
+return stream != null && status.isGarbage(stream);
+}
 
     @Override
     public List<ChunkCount> counts() {

@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.chunk;
 
+import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.placement.chunk.core.UnavailableNodes;
 
 /** The state of a chunk partition that its view cannot read from the rows. */
@@ -12,4 +13,7 @@ public interface ChunkStatus {
      * Call it between commands.
      */
     boolean isSwept();
+
+/** Returns whether garbage collection will release the stream. Thread-safe. */
+boolean isGarbage(StreamRow stream);
 }

@@ -84,7 +84,7 @@ public final class ChunkView implements PartitionView {
         this.unavailable = status::unavailable;
         this.counts =
                 new CachedRowCounter<>(
-                        open, rows, 'c', () -> new ChunkRowCounter(status::unavailable, nodes));
+                        open, rows, 'c', () -> new ChunkRowCounter(rows, status, nodes));
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
+import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.node.NodeCommand.DeleteShards;
@@ -14,12 +15,15 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.placement.runtime.EmittedOffsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that a shard copy is retired and deleted once another node holds a valid copy. */
 class RetiredCopiesTopologyTest {
@@ -97,7 +101,20 @@ class RetiredCopiesTopologyTest {
         assertThat(topology.read(Topics.NODE_COMMANDS)).isEmpty();
     }
 
-    @Test
+    @ParameterizedTest
+@ValueSource(booleans = {true, false})
+void deletionsBeforeTheReleaseCountAsLossUnlessTheStreamIsGarbage(boolean isGarbage) throws Exception {
+byte[] key = RecordKeys.ofStream(CHUNK.stream());
+topology.placeAndStore();
+if (isGarbage) { topology.pipe(Topics.PLACEMENTS, key, new StreamAbandoned(CHUNK.stream(), 3)); }
+for (int i = 0; i < 6; i++) { topology.pipe(Topics.SHARD_EVENTS, key, new ShardDeleted(new ShardId(CHUNK, i), node(i), 3)); }
+
+assertThat(health().availableCount()).isZero();
+long deadlineNs = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+assertThat(topology.served().chunk(0).counts(List.of()).take(deadlineNs).counts()).hasSize(isGarbage ? 0 : 1);
+}
+
+@Test
     void returningNodeDeletesShardsRebuiltElsewhere() {
         topology.advanceSeconds(2, IntStream.range(0, NODES));
         topology.placeAndStore();
