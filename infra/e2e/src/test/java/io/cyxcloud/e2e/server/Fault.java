@@ -22,7 +22,7 @@ enum Fault {
     POWER_CUT_DURING_WRITE_BACK(Scope.CLUSTER, Injection::cutPowerDuringWriteBack),
     POWER_CUT_DURING_REPAIR(Scope.CLUSTER, Injection::cutPowerTwice),
 
-    LOG_DAMAGE(Scope.CLUSTER, on -> on.crashAll(() -> LeaderDamage.apply(on.allDisks()))),
+    LOG_DAMAGE(Scope.CLUSTER, on -> on.crashAll(() -> CommandLogDamage.apply(on.allDisks()))),
     BIT_FLIPS(Scope.CLUSTER, on -> on.crashAll(() -> on.damage(FileDamage.FLIPPED, 1))),
     DAMAGE_AFTER_STOP(Scope.MACHINE, on -> on.restart(on.machine(), on::damage)),
     DAMAGE_AFTER_CRASH(Scope.CLUSTER, on -> on.crashAll(on::damage)),

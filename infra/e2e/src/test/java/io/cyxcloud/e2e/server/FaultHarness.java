@@ -105,7 +105,7 @@ final class FaultHarness implements AutoCloseable {
         assertThat(fault.appliesTo(layout)).as("%s applies to %s", fault, layout).isTrue();
         VerifiedLoad load = cluster.load();
         var _ = load.takeLongestWait();
-        Duration baseline = cluster.awaitRound("without a fault");
+        var _ = cluster.awaitRound("without a fault");
         var _ = load.takeFailedCount();
 
         TestServer.report("== " + fault + " on " + victim.disk().root());
@@ -115,13 +115,13 @@ final class FaultHarness implements AutoCloseable {
         load.awaitRound();
         cluster.readBack();
         var _ = cluster.awaitHealthy(layout.diskCount());
-        Duration excess = load.takeLongestWait().minus(baseline);
+        Duration outage = load.takeLongestWait();
         int failedCount = load.takeFailedCount();
 
         registers().check();
         health.awaitReportedHealthy();
         health.awaitTruthfulProbes();
-        recordOutage(fault, excess.isNegative() ? Duration.ZERO : excess, failedCount);
+        recordOutage(fault, outage, failedCount);
     }
 
     /** Waits until all shards are intact. Call it before damaging the shards of another disk. */

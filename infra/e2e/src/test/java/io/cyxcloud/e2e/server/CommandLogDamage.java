@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Damages the object commands of killed servers, so that no replica is fit to lead. */
-final class LeaderDamage {
+final class CommandLogDamage {
     private static final String TOPIC = "cyx.object-commands";
 
-    private LeaderDamage() {}
+    private CommandLogDamage() {}
 
     /** Flips a bit in every replica of the partition, each in another place. */
     static void apply(List<DiskImage> images) throws IOException {
