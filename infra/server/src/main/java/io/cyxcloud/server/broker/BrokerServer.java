@@ -91,7 +91,10 @@ public final class BrokerServer implements AutoCloseable {
                     Map.entry("metric.reporters", ""),
                     Map.entry("metrics.jmx.exclude", ".*"));
 
-    private final KafkaRaftServer server;
+    /** Work on the directory of a broker that has crashed. */
+public interface CrashRepair { void run(Path directory) throws IOException; }
+
+private final KafkaRaftServer server;
     private final BrokerReserve reserve;
 
     private BrokerServer(KafkaRaftServer server, BrokerReserve reserve) {
@@ -104,7 +107,7 @@ public final class BrokerServer implements AutoCloseable {
      *
      * @param tls a certificate with the broker role
      */
-    public static BrokerServer start(CyxConfig.Broker config, TlsFiles tls) {
+    public static BrokerServer start(CyxConfig.Broker config, TlsFiles tls, CrashRepair repair) {
         Path directory = config.dataDir().toAbsolutePath();
         BrokerDirectory files = new BrokerDirectory(directory);
         Set<String> topicIds;
@@ -115,7 +118,7 @@ public final class BrokerServer implements AutoCloseable {
             reserve.awaitSpace();
             if (!files.recover()) {
                 format(config, directory);
-            }
+            } else if (!files.isStoppedCleanly()) { repair.run(directory); }
             files.requireNoStrayPartitions();
             topicIds = files.topicIds();
         } catch (IOException e) {

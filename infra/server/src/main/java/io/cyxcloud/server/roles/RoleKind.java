@@ -2,6 +2,7 @@ package io.cyxcloud.server.roles;
 
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.broker.BrokerServer;
+import io.cyxcloud.server.broker.recovery.ReplicaFiles;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
@@ -55,7 +56,7 @@ public enum RoleKind {
         StartupWatch startup = new StartupWatch(config.kafka().waitMax(), log::info);
         if (this == BROKER) {
             try (var _ = startup.reportRecovery(command())) {
-                return BrokerServer.start(config.broker(), config.tls().files());
+                return BrokerServer.start(config.broker(), config.tls().files(), directory -> new ReplicaFiles(directory).restoreEpochs());
             }
         }
         CloseableStack parts = new CloseableStack();

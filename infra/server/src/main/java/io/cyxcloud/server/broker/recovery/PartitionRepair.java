@@ -171,12 +171,14 @@ final class PartitionRepair {
                 deleteIndexes(intact.directory(), segment.base());
             }
         }
-        Path epochs = intact.directory().resolve(PartitionScan.EPOCHS);
-        Map<String, Long> rows = CheckpointTable.read(epochs);
-        if (rows.values().stream().allMatch(offset -> offset > start)) {
+        rebuildEpochs(intact, start);}
+
+static void rebuildEpochs(PartitionScan intact, long start) throws IOException {
+Path epochs = intact.directory().resolve(PartitionScan.EPOCHS);
+        if (intact.lacksEpochAt(start)) {
             writeEpochs(intact.directory(), intact.copy().runs());
         } else {
-            CheckpointTable.write(epochs, rows);
+            CheckpointTable.write(epochs, CheckpointTable.read(epochs));
         }
     }
 

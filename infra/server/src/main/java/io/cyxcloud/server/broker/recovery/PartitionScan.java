@@ -167,7 +167,10 @@ final class PartitionScan {
         return copy.hasLostTail() || !copy.covers(copy.start(), end);
     }
 
-    /** Returns whether a batch was rejected for which the file of epochs may be to blame. */
+    /** Returns whether the file of epochs is malformed, or begins after an offset. */
+boolean lacksEpochAt(long offset) { return epochs.floorKey(offset) == null; }
+
+/** Returns whether a batch was rejected for which the file of epochs may be to blame. */
     boolean contradictsEpochs() {
         return contradictsEpochs;
     }

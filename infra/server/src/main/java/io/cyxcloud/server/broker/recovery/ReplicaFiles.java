@@ -8,8 +8,10 @@ import io.cyxcloud.server.broker.recovery.core.PartitionCopy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -20,6 +22,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
@@ -32,8 +36,7 @@ import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.raft.ElectionState;
 
 /**
- * Verifies and reads a log replica's directory. It changes nothing, except that it replays the
- * journal after a crash. Blocking and thread-safe.
+ * Verifies and reads a log replica's directory. It changes nothing, except to undo the effects of a crash. Blocking and thread-safe.
  */
 public record ReplicaFiles(Path root) implements ReplicaSource {
     static final String STARTS = "log-start-offset-checkpoint";
@@ -42,7 +45,9 @@ public record ReplicaFiles(Path root) implements ReplicaSource {
     static final String TOPIC_ID = "partition.metadata";
     static final String TOPIC_ID_FORM = "version: 0\ntopic_id: [\\w-]{22}";
 
-    /** A hard disk takes several times as long to read this as to seek to it. */
+    private static final Pattern PARTITION_NAME = Pattern.compile("([\\w.-]+)-(\\d{1,9})");
+
+/** A hard disk takes several times as long to read this as to seek to it. */
     static final int STEP_BYTES = 4 << 20;
 
     /** In Base64, this and one more batch fit a message of the peer API. */
@@ -185,7 +190,23 @@ public record ReplicaFiles(Path root) implements ReplicaSource {
         return damage;
     }
 
-    ControllerFiles controller() {
+    /**
+ * Restores the leader epochs of deleted records that a crash has brought back, for a broker that
+ * starts without a {@link ReplicaRecovery}. Does nothing while a broker runs.
+ */
+public void restoreEpochs() throws IOException {
+try (FileChannel lock = FileChannel.open(root.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+if (lock.tryLock() == null) { return; }
+Scanner scanner = scanner();
+for (String name : PartitionScan.names(root)) {
+Matcher parts = PARTITION_NAME.matcher(name);
+if (parts.matches() && Files.exists(root.resolve(name).resolve(PartitionScan.EPOCHS)) && !name.equals(LogPartition.CONTROLLER.toString())) {
+PartitionScan scan = scanner.open(new LogPartition(parts.group(1), Integer.parseInt(parts.group(2)), "", true));
+if (scan.lacksEpochAt(scan.copy().start())) {
+PartitionRepair.rebuildEpochs(scan.readFrom(0), scan.copy().start());
+}}}}}
+
+ControllerFiles controller() {
         return new ControllerFiles(directory(LogPartition.CONTROLLER));
     }
 
