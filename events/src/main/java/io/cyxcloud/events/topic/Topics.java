@@ -11,6 +11,7 @@ import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityEvent;
+import io.cyxcloud.events.integrity.BindingEvent;
 import io.cyxcloud.events.integrity.IntegrityEvent;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.node.MembershipCommand;
@@ -239,7 +240,8 @@ public final class Topics {
                     Partitioning.ONE,
                     TopicRetention.FOREVER);
 
-    public static final Topic<PurgeEvent> ERASURES =
+    public static final Topic<BindingEvent> LOG_BINDINGS = new Topic<>("cyx.log-bindings", "the log that each separately run node belongs to", BindingEvent.class, Partitioning.ONE, TopicRetention.FOREVER);
+public static final Topic<PurgeEvent> ERASURES =
             new Topic<>(
                     "cyx.erasures",
                     "requests and progress of the purges that complete erasures",
@@ -281,8 +283,7 @@ public final class Topics {
                     CHECKPOINTS,
                     SCHEMAS,
                     QUARANTINE,
-                    LOG_INTEGRITY,
-                    ERASURES,
+                    LOG_INTEGRITY, LOG_BINDINGS, ERASURES,
                     AUDIT);
 
     /** High-volume topics, which tools show only on request. */

@@ -10,6 +10,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.endoffsets.KafkaEndOffsets;
+import io.cyxcloud.placement.endoffsets.LocalLeaders;
 import io.cyxcloud.server.broker.BrokerServer;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.pki.CertificateAuthority;
@@ -66,7 +67,7 @@ class SecuredBrokerIT {
         Process broker = start(kafka, tls);
         try (Admin admin = Admin.create(kafka.with(Map.of()));
                 EventLog log = new EventLog(kafka, "it", limits);
-                KafkaEndOffsets ends = new KafkaEndOffsets(kafka)) {
+                KafkaEndOffsets ends = new KafkaEndOffsets(kafka, LocalLeaders.NONE)) {
             admin.createTopics(List.of(new NewTopic(topic.name(), 1, (short) 1))).all().get();
             await().atMost(TIMEOUT)
                     .ignoreExceptions()

@@ -7,10 +7,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.testkit.cluster.TestServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.Awaitility;
 import picocli.CommandLine;
 
 /** Runs {@code cyxcloud verify} against a test cluster. */
@@ -23,7 +25,12 @@ public final class VerifyRunner {
         this.cluster = cluster;
     }
 
-    /** Runs the audit and returns one line per finding: kind, chunk, shard and node. */
+    /** Waits until the audit finds nothing. */
+public void awaitClean(String... options) {
+Awaitility.await("a clean audit").atMost(TestServer.WAIT_MAX).until(() -> differences(options), List::isEmpty);
+}
+
+/** Runs the audit and returns one line per finding: kind, chunk, shard and node. */
     public List<String> differences(String... options) throws JsonProcessingException {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();

@@ -69,8 +69,8 @@ public final class LogPermissions {
         return switch (role) {
             // A node reads heartbeats to detect another process that uses its id.
             case NODE ->
-                    client().read(Topics.NODE_COMMANDS, Topics.HEARTBEATS)
-                            .write(Topics.HEARTBEATS, Topics.SHARD_EVENTS)
+                    client().read(Topics.NODE_COMMANDS, Topics.HEARTBEATS, Topics.LOG_BINDINGS)
+                            .write(Topics.HEARTBEATS, Topics.SHARD_EVENTS, Topics.LOG_BINDINGS)
                             .add(GROUP, Scope.OWN, "cyx-node-", READ)
                             .any(CLUSTER, IDEMPOTENT_WRITE);
             case GATEWAY ->

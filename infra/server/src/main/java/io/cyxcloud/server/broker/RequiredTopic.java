@@ -43,7 +43,7 @@ public record RequiredTopic(
                             "limited: %s, or user log-limit"
                                     .formatted(new ByteSize(IdentityLimits.EVENTS_BYTES_MAX)),
                     Topics.SCHEMAS, "limited: " + new ByteSize(LoggedSchemas.BYTES_MAX),
-                    Topics.LOG_INTEGRITY,
+                    Topics.LOG_BINDINGS, "limited: one record per node and log",Topics.LOG_INTEGRITY,
                             "truncated: %d records before the last incident"
                                     .formatted(IntegrityState.RECORDS_KEPT));
 

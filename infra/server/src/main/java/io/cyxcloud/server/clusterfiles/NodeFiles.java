@@ -147,12 +147,7 @@ public final class NodeFiles implements BackupStore, AutoCloseable {
         return !listing(FileStreamIds.ofPrefix("")).streams().isEmpty();
     }
 
-    /** Returns whether no node holds a shard of a file, and throws if that is unknown. */
-    public boolean isEmpty() throws IOException {
-        RangeListing listing = listing(FileStreamIds.ofPrefix(""));
-        listing.requireCoverage();
-        return listing.streams().isEmpty();
-    }
+    
 
     @Override
     public boolean create(String name, byte[] content) {

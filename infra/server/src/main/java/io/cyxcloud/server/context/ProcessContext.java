@@ -17,6 +17,7 @@ import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.placement.client.StateDigests;
 import io.cyxcloud.placement.client.routing.HttpRoute;
 import io.cyxcloud.placement.client.routing.LocalFirstRoute;
+import io.cyxcloud.placement.endoffsets.LocalLeaders;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.KeySection;
@@ -74,6 +75,7 @@ public final class ProcessContext implements AutoCloseable {
     private @Nullable Metadata metadata;
     private @Nullable LogHistory history;
     private volatile Supplier<Optional<String>> staleCopy = Optional::empty;
+private volatile LocalLeaders localLeaders = LocalLeaders.NONE;
 
     /**
      * Waits until a broker is reachable and the topics exist.
@@ -221,7 +223,12 @@ public final class ProcessContext implements AutoCloseable {
         onRoleFailure.accept(reason);
     }
 
-    /** Returns the storage nodes that run in this process. */
+    /** Declares the brokers of this process. Call it before the roles start. */
+public void useLocalLeaders(LocalLeaders leaders) { localLeaders = leaders; }
+
+public LocalLeaders localLeaders() { return localLeaders; }
+
+/** Returns the storage nodes that run in this process. */
     public LocalNodes localNodes() {
         return localNodes;
     }

@@ -27,6 +27,7 @@ import io.cyxcloud.shardstore.reconcile.Reconciliation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,13 +47,14 @@ public final class NodeRole {
 
     /** Starts the node with the process's shared resources. */
     static AutoCloseable start(CyxConfig config, ProcessContext context, boolean isLabelled)
-            throws IOException {
+            throws IOException, InterruptedException {
         CyxConfig.Node node = config.node();
         List<Path> directories =
                 node.dataDirs().isEmpty()
                         ? List.of(node.dataDir())
                         : node.dataDirs().stream().map(Path::of).toList();
-        requireFormat(directories);
+        List<Path> usable = requireFormat(directories);
+if (!isLabelled) { LogGuard.admitNode(context, new NodeId(node.id()), usable); }
         StorageNodeConfig nodeConfig =
                 new StorageNodeConfig(
                         new NodeId(node.id()),
@@ -105,20 +107,21 @@ public final class NodeRole {
         }
     }
 
-    private static void requireFormat(List<Path> directories) throws IOException {
+    /** Returns the directories that can be read and written. */
+private static List<Path> requireFormat(List<Path> directories) throws IOException {
+List<Path> usable = new ArrayList<>();
         for (Path directory : directories) {
             try {
-                DataFormat.NODE.require(directory);
+                DataFormat.NODE.require(directory); if (Files.isWritable(directory)) { usable.add(directory); }
             } catch (IOException e) {
                 if (directories.size() == 1) {
                     throw e;
                 }
                 // The node reports this disk and continues with the others.
-            }
-        }
-    }
+            }}
+return usable;}
 
-    private static List<NodeEndpoint> relays(CyxConfig.Node node) {
+private static List<NodeEndpoint> relays(CyxConfig.Node node) {
         try {
             return node.relays().stream().map(NodeEndpoint::parse).toList();
         } catch (IllegalArgumentException e) {

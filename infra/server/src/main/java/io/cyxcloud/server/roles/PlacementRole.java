@@ -33,6 +33,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Starts a metadata (placement) instance. */
 final class PlacementRole {
@@ -99,7 +100,7 @@ final class PlacementRole {
             CyxConfig config,
             ProcessContext context,
             PlacementService service,
-            EmptyLogGuard guard,
+            Supplier<Optional<String>> hold,
             ClusterFiles files,
             CloseableStack parts)
             throws IOException {
@@ -130,7 +131,7 @@ final class PlacementRole {
                 parts.add(
                         CheckpointLoop.start(
                                 checkpoints,
-                                () -> service.isLeader() && guard.hold().isEmpty(),
+                                () -> service.isLeader() && hold.get().isEmpty(),
                                 tasks));
         CheckpointMeters.watch(parts.add(context.meters()), loop::status);
     }
@@ -162,10 +163,7 @@ final class PlacementRole {
             parts.add(new QuarantineScanner(context.kafka(), context.foregroundLog()));
             parts.add(new RetentionBackstop(context.kafka()));
             NodeCheckpoints checkpoints = parts.add(new NodeCheckpoints(config, context));
-            // A server compares its log with its disks' labels before it starts any role.
-            var guard =
-                    new EmptyLogGuard(
-                            context.kafka(), config.log().checkpoints() && !context.hasManyRoles());
+            Supplier<Optional<String>> hold = context.hasManyRoles() ? Optional::empty : LogGuard.admitMetadata(context, config.placement().dataDir(), parts);
             service =
                     parts.add(
                             PlacementService.start(
@@ -173,8 +171,7 @@ final class PlacementRole {
                                     context.kafka(),
                                     context.foregroundLog(),
                                     context.traces().ofMetadata(meters),
-                                    checkpoints,
-                                    guard::hold));
+                                    checkpoints, hold, context.localLeaders()));
             parts.onAbandon(service::abandon);
             parts.add(context.attachMetadata(service));
             ClusterFiles files =
@@ -182,8 +179,8 @@ final class PlacementRole {
             service.serveArchive(new FileArchive(files), ArchiveReaders::mayRead);
             context.startup().await(service::startupProgress);
             if (config.log().checkpoints()) {
-                parts.add(guard).start(files.nodeFiles(), context::roleFailed);
-                startCheckpoints(name, config, context, service, guard, files, parts);
+                
+                startCheckpoints(name, config, context, service, hold, files, parts);
             } else {
                 CheckpointMeters.watch(parts.add(context.meters()), Optional::empty);
             }

@@ -6,6 +6,7 @@ import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.server.process.StartupWatch;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,8 +52,7 @@ final class StartAttempts {
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
-            Throwable cause = e instanceof LogUnavailableException ? e.getCause() : e;
-            if (cause instanceof TimeoutException) {
+            if (isTimeout(e)) {
                 LOG.info("retrying startup of {}: {}", name, e.getMessage());
                 return Optional.of(name + " cannot start: requests to the brokers time out");
             }
@@ -60,4 +60,9 @@ final class StartAttempts {
         }
         return Optional.empty();
     }
+
+/** An admin client's failure is wrapped twice. */
+private static boolean isTimeout(@Nullable Throwable error) {
+if (error instanceof LogUnavailableException || error instanceof ExecutionException) { return isTimeout(error.getCause()); }
+return error instanceof TimeoutException || error instanceof java.util.concurrent.TimeoutException;}
 }

@@ -19,9 +19,9 @@ class LogPermissionsTest {
     @Test
     void aNodeWritesNoCommandAndReadsNoObjectOrUser() {
         assertThat(topics(PeerRole.NODE, AclOperation.WRITE))
-                .containsExactlyInAnyOrder(Topics.HEARTBEATS, Topics.SHARD_EVENTS);
+                .containsExactlyInAnyOrder(Topics.HEARTBEATS, Topics.SHARD_EVENTS, Topics.LOG_BINDINGS);
         assertThat(topics(PeerRole.NODE, AclOperation.READ))
-                .containsExactlyInAnyOrder(Topics.NODE_COMMANDS, Topics.HEARTBEATS, Topics.SCHEMAS);
+                .containsExactlyInAnyOrder(Topics.NODE_COMMANDS, Topics.HEARTBEATS, Topics.SCHEMAS, Topics.LOG_BINDINGS);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.cyxcloud.tools.restore;
 
+import io.cyxcloud.events.integrity.BindingEvent;
 import io.cyxcloud.events.integrity.IntegrityEvent;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -145,7 +146,7 @@ public final class LogRestore {
             try {
                 ReplicaTail.Result tail = write(admin, plan, starts, replicas);
                 restoreGroupOffsets(admin, plan);
-                startGeneration(generation);
+                startGeneration(generation, plan.backup().id());
                 target.finish();
                 return Result.of(plan, tail);
             } catch (IOException | OperatorException | LogUnavailableException | KafkaException e) {
@@ -211,7 +212,7 @@ public final class LogRestore {
         }
     }
 
-    private void startGeneration(long generation) throws InterruptedException {
+    private void startGeneration(long generation, LogId source) throws InterruptedException {
         try (BrokerLink broker = new BrokerLink(config)) {
             var _ = broker.createTopics(); // those that are not backed up
         }
@@ -223,6 +224,7 @@ public final class LogRestore {
                             new IntegrityEvent.ReconcileFinished(generation, nowMs))) {
                 var _ = log.append(Topics.LOG_INTEGRITY, RecordKeys.ofText("restore"), event).get();
             }
+var _ = log.append(Topics.LOG_BINDINGS, RecordKeys.ofText("restore"), new BindingEvent.LogRestored(source.cluster())).get();
         } catch (ExecutionException e) {
             throw new LogUnavailableException(String.valueOf(e.getCause()), e);
         }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -47,6 +48,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
     private final KafkaAccess kafka;
+private final LocalLeaders local;
     private final AdminClientConfig security;
     private final Consumer<byte[], byte[]> lookup;
     private final EndOffsetRequestQueue unrouted = new EndOffsetRequestQueue();
@@ -59,9 +61,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
     private volatile String leaderAddresses = "";
     private volatile long lastResponseNs = System.nanoTime();
 
-    public KafkaEndOffsets(KafkaAccess kafka) {
-        this(
-                kafka,
+    public KafkaEndOffsets(KafkaAccess kafka, LocalLeaders local) { this(kafka, local,
                 kafka.reader(
                         Map.of(
                                 "request.timeout.ms",
@@ -73,9 +73,9 @@ public final class KafkaEndOffsets implements EndOffsetSource {
      *
      * @param lookup the metadata source; it is closed with this instance
      */
-    KafkaEndOffsets(KafkaAccess kafka, Consumer<byte[], byte[]> lookup) {
+    KafkaEndOffsets(KafkaAccess kafka, LocalLeaders local, Consumer<byte[], byte[]> lookup) {
         this.security = new AdminClientConfig(kafka.with(Map.of()));
-        this.kafka = kafka;
+        this.kafka = kafka; this.local = local;
         this.lookup = lookup;
         this.thread = Thread.ofPlatform().daemon().name("log-leaders").start(this::run);
     }
@@ -85,6 +85,10 @@ public final class KafkaEndOffsets implements EndOffsetSource {
         TopicPartition topicPartition = new TopicPartition(topic.name(), partition);
         BrokerEndOffsetFetcher leader = leaders.get(topicPartition);
         boolean trusted = leader != null && lease(topicPartition).isValid();
+if (leader != null && trusted) {
+OptionalLong known = local.endOffset(leader.broker().id(), topicPartition, epochs.getOrDefault(topicPartition, -1));
+if (known.isPresent()) { return CompletableFuture.completedFuture(known.getAsLong()); }
+}
         CompletableFuture<Long> end =
                 leader == null ? unrouted.add(topicPartition) : fetch(leader, topicPartition);
         return trusted ? end.copy() : end.thenCompose(offset -> confirm(topicPartition, offset));

@@ -21,6 +21,7 @@ import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.clock.ClockMonitor;
 import io.cyxcloud.placement.endoffsets.KafkaEndOffsets;
+import io.cyxcloud.placement.endoffsets.LocalLeaders;
 import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.integrity.FoldClients;
 import io.cyxcloud.placement.lifecycle.LifecycleSweep;
@@ -93,7 +94,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
             EventLog log,
             QueryListener listener,
             CheckpointSource checkpoints,
-            Supplier<Optional<String>> hold) {
+            Supplier<Optional<String>> hold, LocalLeaders leaders) {
         this.endpoint = config.endpoint();
         this.log = log;
         FoldLimits limits = limits(config.rules(), log);
@@ -117,7 +118,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
             stores.close();
             throw e;
         }
-        endOffsets = new KafkaEndOffsets(kafka);
+        endOffsets = new KafkaEndOffsets(kafka, leaders);
         owners =
                 new StreamsOwners(
                         folds::group, served, config.endpoint(), endOffsets::timeSinceLastResponse);
@@ -181,8 +182,8 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
             EventLog log,
             QueryListener listener,
             CheckpointSource checkpoints,
-            Supplier<Optional<String>> hold) {
-        return new PlacementService(config, kafka, log, listener, checkpoints, hold);
+            Supplier<Optional<String>> hold, LocalLeaders leaders) {
+        return new PlacementService(config, kafka, log, listener, checkpoints, hold, leaders);
     }
 
     /**

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,8 +37,9 @@ class KafkaEndOffsetsTest {
 
     private volatile Node[] replicas = new Node[0];
 
-    private final KafkaEndOffsets endOffsets =
-            new KafkaEndOffsets(KafkaAccess.of("none:1"), new Brokers());
+    private volatile OptionalLong localEnd = OptionalLong.empty();
+private final KafkaEndOffsets endOffsets =
+            new KafkaEndOffsets(KafkaAccess.of("none:1"), (broker, _, _) -> broker == 1 ? localEnd : OptionalLong.empty(), new Brokers());
 
     private final class Brokers extends MockConsumer<byte[], byte[]> {
         Brokers() {
@@ -137,7 +139,7 @@ class KafkaEndOffsetsTest {
     }
 
     @Test
-    void rejectsLeaderThatNoOtherReplicaConfirms() {
+    void rejectsLeaderThatNoOtherReplicaConfirms() { localEnd = OptionalLong.of(500);
         replicas = new Node[] {broker(1).node(), broker(2).node(), broker(3).node()};
         broker(2).stopResponding();
         broker(3).error = Errors.FENCED_LEADER_EPOCH;
@@ -148,8 +150,7 @@ class KafkaEndOffsetsTest {
                                 .withThrowableThat()
                                 .withMessageContaining("confirm its leader"));
 
-        broker(3).error = Errors.NOT_LEADER_OR_FOLLOWER;
-        awaitEnd(0, 100);
+        broker(3).error = Errors.NOT_LEADER_OR_FOLLOWER; awaitEnd(0, 500); localEnd = OptionalLong.empty(); awaitEnd(0, 100);
     }
 
     /**

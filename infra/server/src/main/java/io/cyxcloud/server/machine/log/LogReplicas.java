@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -37,6 +38,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -213,7 +215,12 @@ public final class LogReplicas implements AutoCloseable {
                 voters.stream().map(BrokerIds::disk).collect(Collectors.toSet()));
     }
 
-    /** Returns the disks whose replica is serving. Does not block. */
+    /** Returns the {@link ReplicaServer#endOffset} of a replica that is serving. Does not block. */
+public OptionalLong endOffset(int brokerId, TopicPartition partition, int leaderEpoch) {
+return servers().filter(server -> server.id() == brokerId).findFirst().map(server -> server.endOffset(partition, leaderEpoch)).orElse(OptionalLong.empty());
+}
+
+/** Returns the disks whose replica is serving. Does not block. */
     public Set<Disk> servingDisks() {
         return serving().keySet();
     }

@@ -319,7 +319,7 @@ public final class SeparateRoles extends TestCluster {
             start(name);
         }
         for (String name : others) {
-            process(name).await(() -> isReady(role(name)));
+            process(name).await(() -> isReady(name));
         }
     }
 
@@ -348,9 +348,10 @@ public final class SeparateRoles extends TestCluster {
                         map -> map.healthyCount() + map.fullCount() == layout.nodes());
     }
 
-    private static boolean isReady(Role role) {
+    /** Returns whether a role that has a process passes its readiness check. */
+public boolean isReady(String name) {
         try (var _ =
-                URI.create("http://127.0.0.1:" + (role.port() + 1) + "/readyz")
+                URI.create("http://127.0.0.1:" + (role(name).port() + 1) + "/readyz")
                         .toURL()
                         .openStream()) {
             return true;
