@@ -240,8 +240,14 @@ public final class Topics {
                     Partitioning.ONE,
                     TopicRetention.FOREVER);
 
-    public static final Topic<BindingEvent> LOG_BINDINGS = new Topic<>("cyx.log-bindings", "the log that each separately run node belongs to", BindingEvent.class, Partitioning.ONE, TopicRetention.FOREVER);
-public static final Topic<PurgeEvent> ERASURES =
+    public static final Topic<BindingEvent> LOG_BINDINGS =
+            new Topic<>(
+                    "cyx.log-bindings",
+                    "the log that each separately run node belongs to",
+                    BindingEvent.class,
+                    Partitioning.ONE,
+                    TopicRetention.FOREVER);
+    public static final Topic<PurgeEvent> ERASURES =
             new Topic<>(
                     "cyx.erasures",
                     "requests and progress of the purges that complete erasures",
@@ -283,7 +289,9 @@ public static final Topic<PurgeEvent> ERASURES =
                     CHECKPOINTS,
                     SCHEMAS,
                     QUARANTINE,
-                    LOG_INTEGRITY, LOG_BINDINGS, ERASURES,
+                    LOG_INTEGRITY,
+                    LOG_BINDINGS,
+                    ERASURES,
                     AUDIT);
 
     /** High-volume topics, which tools show only on request. */

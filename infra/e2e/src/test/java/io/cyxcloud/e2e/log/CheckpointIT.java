@@ -125,7 +125,7 @@ class CheckpointIT {
                 replacesBothCheckpoints();
                 fencesAFormerLeader();
                 assertNoChunkWasReportedLost();
-purgesOnRequest();
+                purgesOnRequest();
             }
         }
     }
@@ -154,18 +154,22 @@ purgesOnRequest();
     }
 
     private void assertNoChunkWasReportedLost() {
-List<ChunkEvent> events = new ArrayList<>();
-var tail = new EventTail<>(context.kafka(), Topics.CHUNK_EVENTS, EventTail.From.BEGINNING);
-try {
-await().pollInSameThread().atMost(WAIT_MAX).until(() -> {
-tail.drain((_, _, event) -> events.add(event));
-return events.stream().anyMatch(ChunkEvent.ChunkReleased.class::isInstance);
-});
-} finally { tail.closeIdle(); }
-assertThat(events).noneMatch(ChunkEvent.ChunkLost.class::isInstance);
-}
+        List<ChunkEvent> events = new ArrayList<>();
+        var tail = new EventTail<>(context.kafka(), Topics.CHUNK_EVENTS, EventTail.From.BEGINNING);
+        try {
+            await().pollInSameThread()
+                    .atMost(WAIT_MAX)
+                    .until(() -> {
+                        tail.drain((_, _, event) -> events.add(event));
+                        return events.stream().anyMatch(ChunkEvent.ChunkReleased.class::isInstance);
+                    });
+        } finally {
+            tail.closeIdle();
+        }
+        assertThat(events).noneMatch(ChunkEvent.ChunkLost.class::isInstance);
+    }
 
-private void skipsStepsUntilAClientWrites() throws Exception {
+    private void skipsStepsUntilAClientWrites() throws Exception {
         try (CheckpointLeader leader = leader(_ -> {})) {
             // Shard events of the last upload can still arrive. Those of the steps must not count.
             await().pollInSameThread()

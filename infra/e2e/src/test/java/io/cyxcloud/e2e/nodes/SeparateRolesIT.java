@@ -65,11 +65,14 @@ class SeparateRolesIT {
             SeparateRoles cluster, TestBucketClient objects) throws Exception {
         new VerifyRunner(cluster).awaitClean();
         List<String> lost = List.of("dc1-n1", "dc1-n2", "dc1-n3", "dc1-n4");
-        for (String node : lost.subList(0, 3)) { cluster.stop(node); }
-objects.put("unnoticed", NINE_CHUNKS); // usually before membership has noticed
-assertThat(objects.get("unnoticed")).isEqualTo(TestBucketClient.content("unnoticed", NINE_CHUNKS));
-cluster.stop(lost.getLast());
-assertReadable(objects);
+        for (String node : lost.subList(0, 3)) {
+            cluster.stop(node);
+        }
+        objects.put("unnoticed", NINE_CHUNKS); // usually before membership has noticed
+        assertThat(objects.get("unnoticed"))
+                .isEqualTo(TestBucketClient.content("unnoticed", NINE_CHUNKS));
+        cluster.stop(lost.getLast());
+        assertReadable(objects);
         for (String node : lost) {
             cluster.start(node);
         }
@@ -94,40 +97,56 @@ assertReadable(objects);
         assertThat(operator.output()).containsPattern("dc1-n1 +offline");
     }
 
-    private static void assertEmptyLogServesNothing(SeparateRoles cluster, String export) throws Exception {
+    private static void assertEmptyLogServesNothing(SeparateRoles cluster, String export)
+            throws Exception {
         cluster.stop("placement");
         CommandProcess survivor = cluster.startProcess("placement");
-var _ = Commands.output("log", "export", "--to", export, cluster.option());
-survivor.await(() -> cluster.isReady("placement"));
-cluster.replaceLog();
-survivor.await(() -> survivor.output().contains("the brokers have another log"));
-cluster.stop("placement");
+        var _ = Commands.output("log", "export", "--to", export, cluster.option());
+        survivor.await(() -> cluster.isReady("placement"));
+        cluster.replaceLog();
+        survivor.await(() -> survivor.output().contains("the brokers have another log"));
+        cluster.stop("placement");
 
-CommandProcess refused = cluster.startProcess("placement");
-assertThat(refused.awaitExitCode()).isNotZero();
-assertThat(refused.output()).contains("belongs to log", "cyxcloud log recover");
-cluster.stop("placement");
+        CommandProcess refused = cluster.startProcess("placement");
+        assertThat(refused.awaitExitCode()).isNotZero();
+        assertThat(refused.output()).contains("belongs to log", "cyxcloud log recover");
+        cluster.stop("placement");
 
-// The machine with the broker, the state and one node was replaced.
-DirectoryTree.delete(cluster.directory().resolve("state"));
-DirectoryTree.delete(cluster.nodeDirectory("dc1-n1"));
-var _ = cluster.startProcess("placement");
-assertThatThrownBy(() -> cluster.start("dc2-n1")).hasMessageContaining("belongs to log");
-cluster.start("dc1-n1");
-cluster.awaitHealthy(1);
-CyxConfig config = cluster.configuration(PeerRole.OPERATOR).load();
-try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
-Awaitility.await("the reason").atMost(TestServer.WAIT_MAX).untilAsserted(() -> assertThatThrownBy(() -> context.metadata(config).bucket(BUCKET)).hasMessageContaining("1 of 2 storage nodes belong to another log"));
-}
+        // The machine with the broker, the state and one node was replaced.
+        DirectoryTree.delete(cluster.directory().resolve("state"));
+        DirectoryTree.delete(cluster.nodeDirectory("dc1-n1"));
+        var _ = cluster.startProcess("placement");
+        assertThatThrownBy(() -> cluster.start("dc2-n1")).hasMessageContaining("belongs to log");
+        cluster.start("dc1-n1");
+        cluster.awaitHealthy(1);
+        CyxConfig config = cluster.configuration(PeerRole.OPERATOR).load();
+        try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
+            Awaitility.await("the reason")
+                    .atMost(TestServer.WAIT_MAX)
+                    .untilAsserted(() ->
+                            assertThatThrownBy(() -> context.metadata(config).bucket(BUCKET))
+                                    .hasMessageContaining(
+                                            "1 of 2 storage nodes belong to another log"));
+        }
+        Awaitility.await("the alert")
+                .atMost(TestServer.WAIT_MAX)
+                .untilAsserted(() ->
+                        assertThat(Commands.output(2, "status", cluster.option()))
+                                .contains("belong to another log")
+                                .doesNotContain("log reconcile"));
 
-cluster.stop("placement");
-cluster.replaceLog();
-var _ = Commands.output("log", "import", "--from", export, cluster.option());
-var _ = cluster.startProcess("placement");
-cluster.start("dc2-n1");
-try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
-Awaitility.await("the restored bucket").atMost(TestServer.WAIT_MAX).ignoreExceptions().until(() -> context.metadata(config).bucket(BUCKET).isPresent());
-}}
+        cluster.stop("placement");
+        cluster.replaceLog();
+        var _ = Commands.output("log", "import", "--from", export, cluster.option());
+        var _ = cluster.startProcess("placement");
+        cluster.start("dc2-n1");
+        try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
+            Awaitility.await("the restored bucket")
+                    .atMost(TestServer.WAIT_MAX)
+                    .ignoreExceptions()
+                    .until(() -> context.metadata(config).bucket(BUCKET).isPresent());
+        }
+    }
 
     private static void assertBrokerKeepsPartitionsOfLostControllerLog(SeparateRoles cluster)
             throws Exception {

@@ -26,11 +26,13 @@ public final class VerifyRunner {
     }
 
     /** Waits until the audit finds nothing. */
-public void awaitClean(String... options) {
-Awaitility.await("a clean audit").atMost(TestServer.WAIT_MAX).until(() -> differences(options), List::isEmpty);
-}
+    public void awaitClean(String... options) {
+        Awaitility.await("a clean audit")
+                .atMost(TestServer.WAIT_MAX)
+                .until(() -> differences(options), List::isEmpty);
+    }
 
-/** Runs the audit and returns one line per finding: kind, chunk, shard and node. */
+    /** Runs the audit and returns one line per finding: kind, chunk, shard and node. */
     public List<String> differences(String... options) throws JsonProcessingException {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();

@@ -29,17 +29,17 @@ public final class LogIdentity {
     }
 
     /** Returns {@link LogId#cluster}, which every role may read. */
-public static String topicId(Admin admin) throws InterruptedException {
-String topic = Topics.LOG_INTEGRITY.name();
-var described = AdminFutures.get(admin.describeTopics(List.of(topic)).allTopicNames());
-return Objects.requireNonNull(described.get(topic)).topicId().toString();
-}
+    public static String topicId(Admin admin) throws InterruptedException {
+        String topic = Topics.LOG_INTEGRITY.name();
+        var described = AdminFutures.get(admin.describeTopics(List.of(topic)).allTopicNames());
+        return Objects.requireNonNull(described.get(topic)).topicId().toString();
+    }
 
-/** Returns the log's id, whether or not the log is intact. */
+    /** Returns the log's id, whether or not the log is intact. */
     public LogId read() throws InterruptedException {
         TopicPartition partition = new TopicPartition(Topics.LOG_INTEGRITY.name(), 0);
-var end = admin.listOffsets(Map.of(partition, OffsetSpec.latest()));
-String id = topicId(admin);
+        var end = admin.listOffsets(Map.of(partition, OffsetSpec.latest()));
+        String id = topicId(admin);
         long endOffset = AdminFutures.get(end.partitionResult(partition)).offset();
         if (endOffset != readUpTo || !id.equals(topicId)) {
             state = endOffset == 0 ? IntegrityState.INITIAL : IntegrityView.read(kafka);

@@ -92,9 +92,11 @@ public final class BrokerServer implements AutoCloseable {
                     Map.entry("metrics.jmx.exclude", ".*"));
 
     /** Work on the directory of a broker that has crashed. */
-public interface CrashRepair { void run(Path directory) throws IOException; }
+    public interface CrashRepair {
+        void run(Path directory) throws IOException;
+    }
 
-private final KafkaRaftServer server;
+    private final KafkaRaftServer server;
     private final BrokerReserve reserve;
 
     private BrokerServer(KafkaRaftServer server, BrokerReserve reserve) {
@@ -118,7 +120,9 @@ private final KafkaRaftServer server;
             reserve.awaitSpace();
             if (!files.recover()) {
                 format(config, directory);
-            } else if (!files.isStoppedCleanly()) { repair.run(directory); }
+            } else if (!files.isStoppedCleanly()) {
+                repair.run(directory);
+            }
             files.requireNoStrayPartitions();
             topicIds = files.topicIds();
         } catch (IOException e) {

@@ -33,13 +33,13 @@ final class DormantThreads implements AutoCloseable {
     }
 
     void run(List<ShutdownableThread> adopted) {
-try {
-for (int i = 0; !closed && i < adopted.size(); i = (i + 1) % adopted.size()) {
-adopted.get(i).doWork(); // waits for up to a second
-}
-} catch (RejectedExecutionException _) {
-// The broker is stopping, and has closed a timer during that wait.
-}
+        try {
+            for (int i = 0; !closed && i < adopted.size(); i = (i + 1) % adopted.size()) {
+                adopted.get(i).doWork(); // waits for up to a second
+            }
+        } catch (RejectedExecutionException _) {
+            // The broker is stopping, and has closed a timer during that wait.
+        }
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import kafka.cluster.Partition;
 import kafka.server.BrokerLifecycleManager;
 import kafka.server.ControllerServer;
 import kafka.server.KafkaConfig;
@@ -44,7 +45,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.OptionConverters;
-import kafka.cluster.Partition;
 
 /**
  * A broker and its controller in a dynamic quorum, as one of several in this process. Unlike {@code
@@ -248,23 +248,30 @@ public final class ReplicaServer {
     }
 
     /**
- * Returns a partition's high watermark, if this started broker leads it in an epoch and has
- * committed the records of earlier ones. Takes no lock, because its holder may wait for the disk.
- */
-public OptionalLong endOffset(TopicPartition name, int leaderEpoch) {
-return OptionConverters.toJava(broker.replicaManager().onlinePartition(name)).map(partition -> endOffset(partition, leaderEpoch)).orElse(OptionalLong.empty());
-}
+     * Returns a partition's high watermark, if this started broker leads it in an epoch and has
+     * committed the records of earlier ones. Takes no lock, because its holder may wait for the
+     * disk.
+     */
+    public OptionalLong endOffset(TopicPartition name, int leaderEpoch) {
+        return OptionConverters.toJava(broker.replicaManager().onlinePartition(name))
+                .map(partition -> endOffset(partition, leaderEpoch))
+                .orElse(OptionalLong.empty());
+    }
 
-private static OptionalLong endOffset(Partition partition, int leaderEpoch) {
-int epochBefore = partition.getLeaderEpoch();
-var log = partition.leaderLogIfLocal();
-var epochStart = partition.leaderEpochStartOffsetOpt();
-if (epochBefore != leaderEpoch || log.isEmpty() || epochStart.isEmpty()) { return OptionalLong.empty(); }
-long end = log.get().highWatermark();
-return end >= (Long) epochStart.get() && partition.getLeaderEpoch() == leaderEpoch ? OptionalLong.of(end) : OptionalLong.empty();
-}
+    private static OptionalLong endOffset(Partition partition, int leaderEpoch) {
+        int epochBefore = partition.getLeaderEpoch();
+        var log = partition.leaderLogIfLocal();
+        var epochStart = partition.leaderEpochStartOffsetOpt();
+        if (epochBefore != leaderEpoch || log.isEmpty() || epochStart.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        long end = log.get().highWatermark();
+        return end >= (Long) epochStart.get() && partition.getLeaderEpoch() == leaderEpoch
+                ? OptionalLong.of(end)
+                : OptionalLong.empty();
+    }
 
-/** Returns the latest committed metadata; empty until this replica has caught up once. */
+    /** Returns the latest committed metadata; empty until this replica has caught up once. */
     public MetadataImage metadata() {
         return metadata;
     }

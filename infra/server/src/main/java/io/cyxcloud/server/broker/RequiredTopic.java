@@ -40,12 +40,15 @@ public record RequiredTopic(
     private static final Map<Topic<?>, String> OWN_BOUNDS =
             Map.of(
                     Topics.IDENTITY_EVENTS,
-                            "limited: %s, or user log-limit"
-                                    .formatted(new ByteSize(IdentityLimits.EVENTS_BYTES_MAX)),
-                    Topics.SCHEMAS, "limited: " + new ByteSize(LoggedSchemas.BYTES_MAX),
-                    Topics.LOG_BINDINGS, "limited: one record per node and log",Topics.LOG_INTEGRITY,
-                            "truncated: %d records before the last incident"
-                                    .formatted(IntegrityState.RECORDS_KEPT));
+                    "limited: %s, or user log-limit"
+                            .formatted(new ByteSize(IdentityLimits.EVENTS_BYTES_MAX)),
+                    Topics.SCHEMAS,
+                    "limited: " + new ByteSize(LoggedSchemas.BYTES_MAX),
+                    Topics.LOG_BINDINGS,
+                    "limited: one record per node and log",
+                    Topics.LOG_INTEGRITY,
+                    "truncated: %d records before the last incident"
+                            .formatted(IntegrityState.RECORDS_KEPT));
 
     public RequiredTopic {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));

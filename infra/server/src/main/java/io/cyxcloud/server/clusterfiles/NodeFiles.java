@@ -147,8 +147,6 @@ public final class NodeFiles implements BackupStore, AutoCloseable {
         return !listing(FileStreamIds.ofPrefix("")).streams().isEmpty();
     }
 
-    
-
     @Override
     public boolean create(String name, byte[] content) {
         throw new UnsupportedOperationException("files on the nodes are read-only");

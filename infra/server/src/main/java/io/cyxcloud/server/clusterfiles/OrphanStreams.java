@@ -3,7 +3,6 @@ package io.cyxcloud.server.clusterfiles;
 import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.shards.DataPathLog;
@@ -39,12 +38,12 @@ import org.slf4j.LoggerFactory;
  */
 final class OrphanStreams {
     private static final Logger LOG = LoggerFactory.getLogger(OrphanStreams.class);
-private static final int DIRECTORIES_MAX = 1_024;
-private static final Duration RELEASE_POLL = Duration.ofMillis(100);
-private static final int RELEASE_POLLS_MAX = 300;
+    private static final int DIRECTORIES_MAX = 1_024;
+    private static final Duration RELEASE_POLL = Duration.ofMillis(100);
+    private static final int RELEASE_POLLS_MAX = 300;
 
     private final NodeFiles files;
-private final Metadata metadata;
+    private final Metadata metadata;
     private final ShardClient client;
     private final DataPathLog log;
     private final InstantSource clock;
@@ -55,8 +54,14 @@ private final Metadata metadata;
 
     private Map<StreamId, Long> fragmentSinceMs = Map.of(); // guarded by this
 
-    OrphanStreams(NodeFiles files, Metadata metadata, ShardClient client, DataPathLog log, InstantSource clock) {
-        this.files = files; this.metadata = metadata;
+    OrphanStreams(
+            NodeFiles files,
+            Metadata metadata,
+            ShardClient client,
+            DataPathLog log,
+            InstantSource clock) {
+        this.files = files;
+        this.metadata = metadata;
         this.client = client;
         this.log = log;
         this.clock = clock;
@@ -85,7 +90,8 @@ private final Metadata metadata;
                 files.writes(
                         new RangeListing(
                                 unknown, all.nodeCount(), all.unreachable(), all.writeQuorum()));
-        Set<String> names = new TreeSet<>(); List<StreamShards> orphans = new ArrayList<>();
+        Set<String> names = new TreeSet<>();
+        List<StreamShards> orphans = new ArrayList<>();
         for (NodeFiles.Write write : writes.complete()) {
             if (write.name().startsWith(prefix) && obsolete.test(write.name())) {
                 orphans.add(write.shards());
@@ -94,13 +100,15 @@ private final Metadata metadata;
             }
         }
         if (all.unreachable().isEmpty()) {
-            orphans.addAll(expiredFragments(range, writes.unreadable(), committed)); }
-delete(orphans);
+            orphans.addAll(expiredFragments(range, writes.unreadable(), committed));
+        }
+        delete(orphans);
         return List.copyOf(names);
     }
 
     private List<StreamShards> expiredFragments(
-            ShardRange range, List<StreamShards> fragments, Set<StreamId> committed) { List<StreamShards> expired = new ArrayList<>();
+            ShardRange range, List<StreamShards> fragments, Set<StreamId> committed) {
+        List<StreamShards> expired = new ArrayList<>();
         Set<Long> directories =
                 committed.stream().map(FileStreamIds::directory).collect(Collectors.toSet());
         long nowMs = clock.millis();
@@ -115,7 +123,8 @@ delete(orphans);
                 expired.add(fragment);
             }
         }
-        fragmentSinceMs = seen; return expired;
+        fragmentSinceMs = seen;
+        return expired;
     }
 
     /**
@@ -123,32 +132,43 @@ delete(orphans);
      * delete their shards later. The direct deletions cover shards that the metadata never saw.
      */
     private void delete(List<StreamShards> streams) throws IOException {
-try {
-for (StreamShards stream : streams) {
-var _ = log.append(new StreamAbandoned(stream.stream(), clock.millis())).get();
-}
-awaitRelease(streams);
-for (StreamShards stream : streams) {
-ChunkId chunk = new ChunkId(stream.stream(), 0);
-CompletableFuture.allOf(stream.shards().stream().map(copy -> client.delete(copy.node().id(), copy.node().endpoint(), new ShardId(chunk, copy.index()))).toArray(CompletableFuture<?>[]::new)).get();
-}
-} catch (ExecutionException e) {
-throw new IOException("cannot delete orphaned streams: " + e.getCause(),
-                    e);
+        try {
+            for (StreamShards stream : streams) {
+                var _ = log.append(new StreamAbandoned(stream.stream(), clock.millis())).get();
+            }
+            awaitRelease(streams);
+            for (StreamShards stream : streams) {
+                ChunkId chunk = new ChunkId(stream.stream(), 0);
+                CompletableFuture.allOf(
+                                stream.shards().stream()
+                                        .map(copy ->
+                                                client.delete(
+                                                        copy.node().id(),
+                                                        copy.node().endpoint(),
+                                                        new ShardId(chunk, copy.index())))
+                                        .toArray(CompletableFuture<?>[]::new))
+                        .get();
+            }
+        } catch (ExecutionException e) {
+            throw new IOException("cannot delete orphaned streams: " + e.getCause(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while deleting orphaned streams");
         }
     }
 
-/** A chunk whose shards are deleted before its release would be reported as lost. */
-private void awaitRelease(List<StreamShards> streams) throws InterruptedException {
-int pollCount = 0;
-for (StreamShards stream : streams) {
-while (pollCount < RELEASE_POLLS_MAX && !metadata.chunks(stream.stream(), 0, 1).isEmpty()) {
-pollCount++;
-Thread.sleep(RELEASE_POLL);
-}}
-if (pollCount == RELEASE_POLLS_MAX) { LOG.warn("Deleting obsolete backup files that the metadata has not released yet"); }
-}
+    /** A chunk whose shards are deleted before its release would be reported as lost. */
+    private void awaitRelease(List<StreamShards> streams) throws InterruptedException {
+        int pollCount = 0;
+        for (StreamShards stream : streams) {
+            while (pollCount < RELEASE_POLLS_MAX
+                    && !metadata.chunks(stream.stream(), 0, 1).isEmpty()) {
+                pollCount++;
+                Thread.sleep(RELEASE_POLL);
+            }
+        }
+        if (pollCount == RELEASE_POLLS_MAX) {
+            LOG.warn("Deleting obsolete backup files that the metadata has not released yet");
+        }
+    }
 }

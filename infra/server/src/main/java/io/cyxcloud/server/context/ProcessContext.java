@@ -75,7 +75,7 @@ public final class ProcessContext implements AutoCloseable {
     private @Nullable Metadata metadata;
     private @Nullable LogHistory history;
     private volatile Supplier<Optional<String>> staleCopy = Optional::empty;
-private volatile LocalLeaders localLeaders = LocalLeaders.NONE;
+    private volatile LocalLeaders localLeaders = LocalLeaders.NONE;
 
     /**
      * Waits until a broker is reachable and the topics exist.
@@ -224,11 +224,15 @@ private volatile LocalLeaders localLeaders = LocalLeaders.NONE;
     }
 
     /** Declares the brokers of this process. Call it before the roles start. */
-public void useLocalLeaders(LocalLeaders leaders) { localLeaders = leaders; }
+    public void useLocalLeaders(LocalLeaders leaders) {
+        localLeaders = leaders;
+    }
 
-public LocalLeaders localLeaders() { return localLeaders; }
+    public LocalLeaders localLeaders() {
+        return localLeaders;
+    }
 
-/** Returns the storage nodes that run in this process. */
+    /** Returns the storage nodes that run in this process. */
     public LocalNodes localNodes() {
         return localNodes;
     }

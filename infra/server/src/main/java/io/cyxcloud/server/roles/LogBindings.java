@@ -77,7 +77,8 @@ final class LogBindings {
         }
         others.removeIf(marker -> marker.endsWith(MARKER_PREFIX + logId));
         if (!others.isEmpty() && !isRestored) {
-            return String.valueOf(others.getFirst().getFileName()).substring(MARKER_PREFIX.length());
+            return String.valueOf(others.getFirst().getFileName())
+                    .substring(MARKER_PREFIX.length());
         }
         for (Path other : others) {
             DurableFiles.move(other, other.resolveSibling(MARKER_PREFIX + logId));
@@ -95,7 +96,7 @@ final class LogBindings {
     void requireOwn(List<Path> directories, String boundId) {
         if (!boundId.equals(logId)) {
             throw new OperatorException(
-                    "the data in %s belongs to log %s, but the brokers have log %s. No data was changed. %s. To start without this data, use an empty directory"
+                    "the data in %s belongs to log %s, but the brokers have log %s. No data was changed. %s. Keep this data for the recovery; a new cluster needs other, empty directories"
                             .formatted(directories, boundId, logId, ADVICE));
         }
     }

@@ -51,9 +51,13 @@ final class LogGuard {
         var bound = new NodeBound(node, bindings.bind(directories));
         if (!bindings.contains(bound)) {
             try {
-                var _ = context.backgroundLog().append(Topics.LOG_BINDINGS, RecordKeys.ofText(node.value()), bound).get();
+                var _ =
+                        context.backgroundLog()
+                                .append(Topics.LOG_BINDINGS, RecordKeys.ofText(node.value()), bound)
+                                .get();
             } catch (ExecutionException e) {
-                throw new LogUnavailableException("cannot append to %s: %s".formatted(Topics.LOG_BINDINGS, e.getCause()), e);
+                throw new LogUnavailableException(
+                        "cannot append to %s: %s".formatted(Topics.LOG_BINDINGS, e.getCause()), e);
             }
         }
         bindings.requireOwn(directories, bound.logId());
@@ -66,10 +70,12 @@ final class LogGuard {
      * @return why the instance must neither serve buckets nor write a backup now; does not block
      * @throws OperatorException if the directory belongs to another log
      */
-    static Supplier<Optional<String>> admitMetadata(ProcessContext context, Path directory, CloseableStack parts)
+    static Supplier<Optional<String>> admitMetadata(
+            ProcessContext context, Path directory, CloseableStack parts)
             throws IOException, InterruptedException {
         LogBindings bindings = new LogBindings(logId(context.kafka()));
-        var tail = EventTail.following(context.kafka(), Topics.LOG_BINDINGS, EventTail.From.BEGINNING);
+        var tail =
+                EventTail.following(context.kafka(), Topics.LOG_BINDINGS, EventTail.From.BEGINNING);
         try {
             tail.drain((_, _, event) -> bindings.apply(event));
             bindings.requireOwn(List.of(directory), bindings.bind(List.of(directory)));
@@ -79,7 +85,10 @@ final class LogGuard {
         }
         LogGuard guard = new LogGuard(bindings);
         parts.add(tail);
-        Thread.ofPlatform().daemon().name("log-guard").start(() -> tail.run((_, _, event) -> guard.apply(event)));
+        Thread.ofPlatform()
+                .daemon()
+                .name("log-guard")
+                .start(() -> tail.run((_, _, event) -> guard.apply(event)));
         parts.add(context.cluster().watch(guard::apply));
         return () -> guard.hold;
     }

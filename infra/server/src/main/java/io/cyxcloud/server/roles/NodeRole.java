@@ -54,7 +54,9 @@ public final class NodeRole {
                         ? List.of(node.dataDir())
                         : node.dataDirs().stream().map(Path::of).toList();
         List<Path> usable = requireFormat(directories);
-if (!isLabelled) { LogGuard.admitNode(context, new NodeId(node.id()), usable); }
+        if (!isLabelled) {
+            LogGuard.admitNode(context, new NodeId(node.id()), usable);
+        }
         StorageNodeConfig nodeConfig =
                 new StorageNodeConfig(
                         new NodeId(node.id()),
@@ -108,20 +110,25 @@ if (!isLabelled) { LogGuard.admitNode(context, new NodeId(node.id()), usable); }
     }
 
     /** Returns the directories that can be read and written. */
-private static List<Path> requireFormat(List<Path> directories) throws IOException {
-List<Path> usable = new ArrayList<>();
+    private static List<Path> requireFormat(List<Path> directories) throws IOException {
+        List<Path> usable = new ArrayList<>();
         for (Path directory : directories) {
             try {
-                DataFormat.NODE.require(directory); if (Files.isWritable(directory)) { usable.add(directory); }
+                DataFormat.NODE.require(directory);
+                if (Files.isWritable(directory)) {
+                    usable.add(directory);
+                }
             } catch (IOException e) {
                 if (directories.size() == 1) {
                     throw e;
                 }
                 // The node reports this disk and continues with the others.
-            }}
-return usable;}
+            }
+        }
+        return usable;
+    }
 
-private static List<NodeEndpoint> relays(CyxConfig.Node node) {
+    private static List<NodeEndpoint> relays(CyxConfig.Node node) {
         try {
             return node.relays().stream().map(NodeEndpoint::parse).toList();
         } catch (IllegalArgumentException e) {

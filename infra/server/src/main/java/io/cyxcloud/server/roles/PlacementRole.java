@@ -163,7 +163,10 @@ final class PlacementRole {
             parts.add(new QuarantineScanner(context.kafka(), context.foregroundLog()));
             parts.add(new RetentionBackstop(context.kafka()));
             NodeCheckpoints checkpoints = parts.add(new NodeCheckpoints(config, context));
-            Supplier<Optional<String>> hold = context.hasManyRoles() ? Optional::empty : LogGuard.admitMetadata(context, config.placement().dataDir(), parts);
+            Supplier<Optional<String>> hold =
+                    context.hasManyRoles()
+                            ? Optional::empty
+                            : LogGuard.admitMetadata(context, config.placement().dataDir(), parts);
             service =
                     parts.add(
                             PlacementService.start(
@@ -171,7 +174,9 @@ final class PlacementRole {
                                     context.kafka(),
                                     context.foregroundLog(),
                                     context.traces().ofMetadata(meters),
-                                    checkpoints, hold, context.localLeaders()));
+                                    checkpoints,
+                                    hold,
+                                    context.localLeaders()));
             parts.onAbandon(service::abandon);
             parts.add(context.attachMetadata(service));
             ClusterFiles files =
@@ -179,7 +184,7 @@ final class PlacementRole {
             service.serveArchive(new FileArchive(files), ArchiveReaders::mayRead);
             context.startup().await(service::startupProgress);
             if (config.log().checkpoints()) {
-                
+
                 startCheckpoints(name, config, context, service, hold, files, parts);
             } else {
                 CheckpointMeters.watch(parts.add(context.meters()), Optional::empty);

@@ -56,7 +56,10 @@ public enum RoleKind {
         StartupWatch startup = new StartupWatch(config.kafka().waitMax(), log::info);
         if (this == BROKER) {
             try (var _ = startup.reportRecovery(command())) {
-                return BrokerServer.start(config.broker(), config.tls().files(), directory -> new ReplicaFiles(directory).restoreEpochs());
+                return BrokerServer.start(
+                        config.broker(),
+                        config.tls().files(),
+                        directory -> new ReplicaFiles(directory).restoreEpochs());
             }
         }
         CloseableStack parts = new CloseableStack();

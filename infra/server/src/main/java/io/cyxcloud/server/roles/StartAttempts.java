@@ -61,8 +61,12 @@ final class StartAttempts {
         return Optional.empty();
     }
 
-/** An admin client's failure is wrapped twice. */
-private static boolean isTimeout(@Nullable Throwable error) {
-if (error instanceof LogUnavailableException || error instanceof ExecutionException) { return isTimeout(error.getCause()); }
-return error instanceof TimeoutException || error instanceof java.util.concurrent.TimeoutException;}
+    /** An admin client's failure is wrapped twice. */
+    private static boolean isTimeout(@Nullable Throwable error) {
+        if (error instanceof LogUnavailableException || error instanceof ExecutionException) {
+            return isTimeout(error.getCause());
+        }
+        return error instanceof TimeoutException
+                || error instanceof java.util.concurrent.TimeoutException;
+    }
 }

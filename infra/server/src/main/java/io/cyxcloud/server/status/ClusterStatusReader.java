@@ -4,6 +4,7 @@ import static io.cyxcloud.server.status.StatusSource.await;
 
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.integrity.IntegrityEvent;
 import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.EventFeed;
@@ -232,6 +233,10 @@ public final class ClusterStatusReader implements AutoCloseable {
             count = count.or(() -> chunks.last().filter(this::isCurrent));
         } else if (count.isPresent()) {
             unknown.add("a metadata partition did not respond" + cause(alertsRead));
+        }
+        if (ofPartitions.orElse(List.of()).stream()
+                .anyMatch(one -> one.kind() == AlertKind.LOG_DIVERGED)) {
+            queryEndNs = System.nanoTime(); // no bucket is served
         }
         Optional<StoredTotals> totals = await(storedRead, queryEndNs);
         Optional<PendingErasures> pending = await(erasuresRead, queryEndNs);

@@ -19,9 +19,14 @@ class LogPermissionsTest {
     @Test
     void aNodeWritesNoCommandAndReadsNoObjectOrUser() {
         assertThat(topics(PeerRole.NODE, AclOperation.WRITE))
-                .containsExactlyInAnyOrder(Topics.HEARTBEATS, Topics.SHARD_EVENTS, Topics.LOG_BINDINGS);
+                .containsExactlyInAnyOrder(
+                        Topics.HEARTBEATS, Topics.SHARD_EVENTS, Topics.LOG_BINDINGS);
         assertThat(topics(PeerRole.NODE, AclOperation.READ))
-                .containsExactlyInAnyOrder(Topics.NODE_COMMANDS, Topics.HEARTBEATS, Topics.SCHEMAS, Topics.LOG_BINDINGS);
+                .containsExactlyInAnyOrder(
+                        Topics.NODE_COMMANDS,
+                        Topics.HEARTBEATS,
+                        Topics.SCHEMAS,
+                        Topics.LOG_BINDINGS);
     }
 
     @Test

@@ -13,15 +13,17 @@ class DormantThreadsTest {
     void endsQuietlyIfATaskExpiresAfterItsTimerWasClosed() {
         SystemTimer timer = new SystemTimer("closed");
         timer.close();
-        var reaper = new ShutdownableThread("reaper") {
-            @Override
-            public void doWork() {
-                timer.add(new TimerTask(-Integer.MAX_VALUE) {
+        var reaper =
+                new ShutdownableThread("reaper") {
                     @Override
-                    public void run() {}
-                });
-            }
-        };
+                    public void doWork() {
+                        timer.add(
+                                new TimerTask(-Integer.MAX_VALUE) {
+                                    @Override
+                                    public void run() {}
+                                });
+                    }
+                };
         assertThatCode(() -> new DormantThreads().run(List.of(reaper))).doesNotThrowAnyException();
     }
 }

@@ -66,8 +66,9 @@ class DataFormatTest {
     void aBrokerDoesNotStartOnAnEarlierLog() throws IOException {
         Files.createFile(root.resolve("meta.properties"));
         var config = new ConfigLoader().flags(List.of("broker.dataDir=" + root)).load().broker();
-        assertThatThrownBy(
-                        () -> BrokerServer.start(config, new ConfigLoader().load().tls().files(), _ -> {}))
+        assertThatThrownBy(() ->
+                        BrokerServer.start(
+                                config, new ConfigLoader().load().tls().files(), _ -> {}))
                 .hasMessageContaining("has data format 1");
         assertThat(root.toFile().list()).containsExactly("meta.properties");
     }

@@ -24,7 +24,9 @@ class LogBindingsTest {
         assertThat(log.hold(List.of()).orElseThrow()).contains("the log is new");
         log.apply(new NodeBound(A, "new"));
         assertThat(log.hold(List.of(A))).isEmpty();
-        assertThat(log.hold(List.of(A, B)).orElseThrow()).as("B outlived its log").contains("1 of 2", "log recover");
+        assertThat(log.hold(List.of(A, B)).orElseThrow())
+                .as("B outlived its log")
+                .contains("1 of 2", "log recover");
         log.apply(new NodeBound(B, "old"));
         assertThat(log.hold(List.of(A))).as("B refused to start").isPresent();
         log.apply(new NodeBound(C, "new"));
@@ -32,15 +34,19 @@ class LogBindingsTest {
     }
 
     @Test
-    void onlyARestoredLogTakesOverDirectories(@TempDir Path used, @TempDir Path empty) throws IOException {
+    void onlyARestoredLogTakesOverDirectories(@TempDir Path used, @TempDir Path empty)
+            throws IOException {
         List<Path> both = List.of(empty, used);
         assertThat(new LogBindings("old").bind(List.of(used))).isEqualTo("old");
-        assertThatThrownBy(() -> log.requireOwn(both, log.bind(both))).hasMessageContaining("belongs to log old");
+        assertThatThrownBy(() -> log.requireOwn(both, log.bind(both)))
+                .hasMessageContaining("belongs to log old");
         assertThat(empty).isEmptyDirectory();
 
         log.apply(new LogRestored("old"));
         assertThat(log.hold(List.of(A, B))).isEmpty();
         assertThat(log.bind(both)).isEqualTo("new");
-        assertThat(new LogBindings("old").bind(List.of(used))).as("the old brokers return").isEqualTo("new");
+        assertThat(new LogBindings("old").bind(List.of(used)))
+                .as("the old brokers return")
+                .isEqualTo("new");
     }
 }

@@ -224,7 +224,12 @@ public final class LogRestore {
                             new IntegrityEvent.ReconcileFinished(generation, nowMs))) {
                 var _ = log.append(Topics.LOG_INTEGRITY, RecordKeys.ofText("restore"), event).get();
             }
-var _ = log.append(Topics.LOG_BINDINGS, RecordKeys.ofText("restore"), new BindingEvent.LogRestored(source.cluster())).get();
+            var _ =
+                    log.append(
+                                    Topics.LOG_BINDINGS,
+                                    RecordKeys.ofText("restore"),
+                                    new BindingEvent.LogRestored(source.cluster()))
+                            .get();
         } catch (ExecutionException e) {
             throw new LogUnavailableException(String.valueOf(e.getCause()), e);
         }

@@ -62,7 +62,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     private final ChunkView view;
     private final OnDemandPunctuator sweepPunctuator;
     private final OnDemandPunctuator scanPunctuator;
-private volatile long logMs;
+    private volatile long logMs;
 
     /**
      * Opens a partition.
@@ -128,9 +128,11 @@ private volatile long logMs;
     }
 
     @Override
-public boolean isGarbage(StreamRow stream) { return !isDeletionHeld() && StreamFold.isGarbage(stream, logMs, limits); }
+    public boolean isGarbage(StreamRow stream) {
+        return !isDeletionHeld() && StreamFold.isGarbage(stream, logMs, limits);
+    }
 
-private Change<Void> decidePlacement(PlacementEvent event, InputRecord at) {
+    private Change<Void> decidePlacement(PlacementEvent event, InputRecord at) {
         return change(
                 event instanceof PlacementEvent.Reencoding step
                         ? GenerationDecider.decide(tables, step, limits)
@@ -236,7 +238,8 @@ private Change<Void> decidePlacement(PlacementEvent event, InputRecord at) {
      * Schedules the punctuators that have work. Work becomes due only when rows change, since log
      * time is stored in a row too.
      */
-    private void wakePunctuators() { logMs = watermarks.timeMs();
+    private void wakePunctuators() {
+        logMs = watermarks.timeMs();
         if (hasSweepWork()) {
             sweepPunctuator.wake();
         }

@@ -6,11 +6,9 @@ import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.placement.chunk.core.ChunkTally;
-import io.cyxcloud.placement.chunk.core.UnavailableNodes;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
 import io.cyxcloud.placement.store.Rows;
 import java.util.List;
-import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
@@ -20,25 +18,31 @@ import org.apache.kafka.common.utils.Bytes;
 final class ChunkRowCounter implements CachedRowCounter.Tally<List<ChunkCount>> {
     private final ChunkTally tally;
     private final Rows rows;
-private final ChunkStatus status;
+    private final ChunkStatus status;
 
-ChunkRowCounter(Rows rows, ChunkStatus status, List<NodeInfo> nodes) {
+    ChunkRowCounter(Rows rows, ChunkStatus status, List<NodeInfo> nodes) {
         this.tally = new ChunkTally(nodes);
-        this.rows = rows; this.status = status;
+        this.rows = rows;
+        this.status = status;
     }
 
     @Override
     public void add(Bytes key, byte[] row) {
         ChunkRow chunk = ChunkView.CHUNK.decode(row);
-if (!isDeleted(key, chunk)) { tally.add(chunk, status.unavailable()); }
-}
+        if (!isDeleted(key, chunk)) {
+            tally.add(chunk, status.unavailable());
+        }
+    }
 
-/** A replay folds the deletions of shards before garbage collection releases them again. */
-private boolean isDeleted(Bytes key, ChunkRow chunk) {
-if (chunk.holders().stream().noneMatch(holder -> holder.state() == ShardState.GONE)) { return false; }
-StreamRow stream = rows.find(ChunkTables.STREAM, ChunkKeys.stream(ChunkKeys.chunkStream(key)));
-return stream != null && status.isGarbage(stream);
-}
+    /** A replay folds the deletions of shards before garbage collection releases them again. */
+    private boolean isDeleted(Bytes key, ChunkRow chunk) {
+        if (chunk.holders().stream().noneMatch(holder -> holder.state() == ShardState.GONE)) {
+            return false;
+        }
+        StreamRow stream =
+                rows.find(ChunkTables.STREAM, ChunkKeys.stream(ChunkKeys.chunkStream(key)));
+        return stream != null && status.isGarbage(stream);
+    }
 
     @Override
     public List<ChunkCount> counts() {

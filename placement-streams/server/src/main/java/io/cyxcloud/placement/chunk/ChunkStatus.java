@@ -14,6 +14,6 @@ public interface ChunkStatus {
      */
     boolean isSwept();
 
-/** Returns whether garbage collection will release the stream. Thread-safe. */
-boolean isGarbage(StreamRow stream);
+    /** Returns whether garbage collection will release the stream. Thread-safe. */
+    boolean isGarbage(StreamRow stream);
 }

@@ -48,7 +48,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
     private final KafkaAccess kafka;
-private final LocalLeaders local;
+    private final LocalLeaders local;
     private final AdminClientConfig security;
     private final Consumer<byte[], byte[]> lookup;
     private final EndOffsetRequestQueue unrouted = new EndOffsetRequestQueue();
@@ -61,7 +61,10 @@ private final LocalLeaders local;
     private volatile String leaderAddresses = "";
     private volatile long lastResponseNs = System.nanoTime();
 
-    public KafkaEndOffsets(KafkaAccess kafka, LocalLeaders local) { this(kafka, local,
+    public KafkaEndOffsets(KafkaAccess kafka, LocalLeaders local) {
+        this(
+                kafka,
+                local,
                 kafka.reader(
                         Map.of(
                                 "request.timeout.ms",
@@ -75,7 +78,8 @@ private final LocalLeaders local;
      */
     KafkaEndOffsets(KafkaAccess kafka, LocalLeaders local, Consumer<byte[], byte[]> lookup) {
         this.security = new AdminClientConfig(kafka.with(Map.of()));
-        this.kafka = kafka; this.local = local;
+        this.kafka = kafka;
+        this.local = local;
         this.lookup = lookup;
         this.thread = Thread.ofPlatform().daemon().name("log-leaders").start(this::run);
     }
@@ -85,10 +89,16 @@ private final LocalLeaders local;
         TopicPartition topicPartition = new TopicPartition(topic.name(), partition);
         BrokerEndOffsetFetcher leader = leaders.get(topicPartition);
         boolean trusted = leader != null && lease(topicPartition).isValid();
-if (leader != null && trusted) {
-OptionalLong known = local.endOffset(leader.broker().id(), topicPartition, epochs.getOrDefault(topicPartition, -1));
-if (known.isPresent()) { return CompletableFuture.completedFuture(known.getAsLong()); }
-}
+        if (leader != null && trusted) {
+            OptionalLong known =
+                    local.endOffset(
+                            leader.broker().id(),
+                            topicPartition,
+                            epochs.getOrDefault(topicPartition, -1));
+            if (known.isPresent()) {
+                return CompletableFuture.completedFuture(known.getAsLong());
+            }
+        }
         CompletableFuture<Long> end =
                 leader == null ? unrouted.add(topicPartition) : fetch(leader, topicPartition);
         return trusted ? end.copy() : end.thenCompose(offset -> confirm(topicPartition, offset));

@@ -1,9 +1,13 @@
 package io.cyxcloud.placement.query;
 
+import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.placement.api.MetadataRoute;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -11,24 +15,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A route that rejects queries about buckets, with which every S3 request begins, while there is a
- * reason to. Thread-safe.
+ * reason to. It reports the reason as an alert. Thread-safe.
  */
 public record HeldRoute(MetadataRoute route, Supplier<Optional<String>> reason)
         implements MetadataRoute {
     @Override
     public MetadataResponse query(MetadataQuery query, Duration within) {
-        return rejection(query).orElseGet(() -> route.query(query, within));
+        return heldResponse(query).orElseGet(() -> route.query(query, within));
     }
 
     @Override
     public MetadataResponse queryStaleOk(MetadataQuery query, Duration within) {
-        return rejection(query).orElseGet(() -> route.queryStaleOk(query, within));
+        return heldResponse(query).orElseGet(() -> route.queryStaleOk(query, within));
     }
 
     @Override
     public Optional<CompletableFuture<Supplier<MetadataResponse>>> whenCurrent(
             MetadataQuery query) {
-        return rejection(query).isPresent() ? Optional.empty() : route.whenCurrent(query);
+        return heldResponse(query).isPresent() ? Optional.empty() : route.whenCurrent(query);
     }
 
     @Override
@@ -41,7 +45,14 @@ public record HeldRoute(MetadataRoute route, Supplier<Optional<String>> reason)
         route.close();
     }
 
-    private Optional<MetadataResponse> rejection(MetadataQuery query) {
+    private Optional<MetadataResponse> heldResponse(MetadataQuery query) {
+        if (query instanceof MetadataQuery.FindAlerts find
+                && find.table() == MetadataTable.BUCKETS) {
+            return reason.get()
+                    .map(text ->
+                            new MetadataResponse.AlertsResponse(
+                                    List.of(new Alert(AlertKind.LOG_DIVERGED, true, text))));
+        }
         return query instanceof MetadataQuery.BucketTableQuery
                 ? reason.get().map(MetadataResponse.UnavailableResponse::new)
                 : Optional.empty();

@@ -12,6 +12,7 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.integrity.LogMonitor;
 import io.cyxcloud.placement.runtime.LogEvidence;
+import io.cyxcloud.placement.store.live.KafkaChangelogs;
 import io.cyxcloud.placement.store.live.LiveStores;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -64,6 +65,7 @@ final class FoldSupervisor implements AutoCloseable {
     private final LogEvidence evidence;
     private final Path stateDir;
     private final LiveStores stores;
+    private final KafkaChangelogs changelogs;
     private final Supplier<KafkaStreams> newStreams;
     private final Semaphore wake = new Semaphore(0);
     private final IntegrityView integrity;
@@ -91,12 +93,14 @@ final class FoldSupervisor implements AutoCloseable {
             LogEvidence evidence,
             Path stateDir,
             LiveStores stores,
+            KafkaChangelogs changelogs,
             Supplier<KafkaStreams> newStreams) {
         this.kafka = kafka;
         this.log = log;
         this.evidence = evidence;
         this.stateDir = stateDir;
         this.stores = stores;
+        this.changelogs = changelogs;
         this.newStreams = newStreams;
         this.integrity = new IntegrityView(kafka, _ -> wake.release());
         this.thread = Thread.ofPlatform().daemon().name("fold-supervisor").unstarted(this::run);
@@ -195,7 +199,7 @@ final class FoldSupervisor implements AutoCloseable {
                 step();
             } catch (InterruptedException e) {
                 break;
-            } catch (ExecutionException | RuntimeException e) {
+            } catch (ExecutionException | IOException | RuntimeException e) {
                 String failure = e.getClass().getName();
                 if (!closed && !failure.equals(lastFailure)) {
                     LOG.warn("Cannot check the integrity of the log; retrying: {}", e.toString());
@@ -207,7 +211,7 @@ final class FoldSupervisor implements AutoCloseable {
         closeMonitor();
     }
 
-    private void step() throws ExecutionException, InterruptedException {
+    private void step() throws ExecutionException, IOException, InterruptedException {
         IntegrityState state = integrity.state();
         follow(state);
         if (streams == null) {
@@ -215,6 +219,7 @@ final class FoldSupervisor implements AutoCloseable {
         }
         Optional<String> finding = evidence.finding();
         if (finding.isPresent() && state.isIntact() && !published) {
+            changelogs.requireSameLog(); // a reconciliation cannot bring a whole log back
             var event = new LogDiverged(generation, finding.get(), System.currentTimeMillis());
             var _ = log.append(Topics.LOG_INTEGRITY, RecordKeys.ofText("diverged"), event).get();
             published = true;

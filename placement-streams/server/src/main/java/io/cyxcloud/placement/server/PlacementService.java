@@ -94,14 +94,16 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
             EventLog log,
             QueryListener listener,
             CheckpointSource checkpoints,
-            Supplier<Optional<String>> hold, LocalLeaders leaders) {
+            Supplier<Optional<String>> hold,
+            LocalLeaders leaders) {
         this.endpoint = config.endpoint();
         this.log = log;
         FoldLimits limits = limits(config.rules(), log);
+        var changelogs = new KafkaChangelogs(kafka, this::liveBrokers);
         stores =
                 new LiveStores(
                         storeSettings(config),
-                        new KafkaChangelogs(kafka, this::liveBrokers),
+                        changelogs,
                         checkpoints,
                         served.evidence()::report,
                         this::isSettled);
@@ -113,6 +115,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
                             served.evidence(),
                             config.stateDir(),
                             stores,
+                            changelogs,
                             () -> newStreams(config, kafka, limits));
         } catch (RuntimeException e) {
             stores.close();
@@ -182,7 +185,8 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
             EventLog log,
             QueryListener listener,
             CheckpointSource checkpoints,
-            Supplier<Optional<String>> hold, LocalLeaders leaders) {
+            Supplier<Optional<String>> hold,
+            LocalLeaders leaders) {
         return new PlacementService(config, kafka, log, listener, checkpoints, hold, leaders);
     }
 

@@ -38,8 +38,11 @@ class KafkaEndOffsetsTest {
     private volatile Node[] replicas = new Node[0];
 
     private volatile OptionalLong localEnd = OptionalLong.empty();
-private final KafkaEndOffsets endOffsets =
-            new KafkaEndOffsets(KafkaAccess.of("none:1"), (broker, _, _) -> broker == 1 ? localEnd : OptionalLong.empty(), new Brokers());
+    private final KafkaEndOffsets endOffsets =
+            new KafkaEndOffsets(
+                    KafkaAccess.of("none:1"),
+                    (broker, _, _) -> broker == 1 ? localEnd : OptionalLong.empty(),
+                    new Brokers());
 
     private final class Brokers extends MockConsumer<byte[], byte[]> {
         Brokers() {
@@ -139,7 +142,8 @@ private final KafkaEndOffsets endOffsets =
     }
 
     @Test
-    void rejectsLeaderThatNoOtherReplicaConfirms() { localEnd = OptionalLong.of(500);
+    void rejectsLeaderThatNoOtherReplicaConfirms() {
+        localEnd = OptionalLong.of(500);
         replicas = new Node[] {broker(1).node(), broker(2).node(), broker(3).node()};
         broker(2).stopResponding();
         broker(3).error = Errors.FENCED_LEADER_EPOCH;
@@ -150,7 +154,10 @@ private final KafkaEndOffsets endOffsets =
                                 .withThrowableThat()
                                 .withMessageContaining("confirm its leader"));
 
-        broker(3).error = Errors.NOT_LEADER_OR_FOLLOWER; awaitEnd(0, 500); localEnd = OptionalLong.empty(); awaitEnd(0, 100);
+        broker(3).error = Errors.NOT_LEADER_OR_FOLLOWER;
+        awaitEnd(0, 500);
+        localEnd = OptionalLong.empty();
+        awaitEnd(0, 100);
     }
 
     /**

@@ -102,19 +102,26 @@ class RetiredCopiesTopologyTest {
     }
 
     @ParameterizedTest
-@ValueSource(booleans = {true, false})
-void deletionsBeforeTheReleaseCountAsLossUnlessTheStreamIsGarbage(boolean isGarbage) throws Exception {
-byte[] key = RecordKeys.ofStream(CHUNK.stream());
-topology.placeAndStore();
-if (isGarbage) { topology.pipe(Topics.PLACEMENTS, key, new StreamAbandoned(CHUNK.stream(), 3)); }
-for (int i = 0; i < 6; i++) { topology.pipe(Topics.SHARD_EVENTS, key, new ShardDeleted(new ShardId(CHUNK, i), node(i), 3)); }
+    @ValueSource(booleans = {true, false})
+    void deletionsBeforeTheReleaseCountAsLossUnlessTheStreamIsGarbage(boolean isGarbage)
+            throws Exception {
+        byte[] key = RecordKeys.ofStream(CHUNK.stream());
+        topology.placeAndStore();
+        if (isGarbage) {
+            topology.pipe(Topics.PLACEMENTS, key, new StreamAbandoned(CHUNK.stream(), 3));
+        }
+        for (int i = 0; i < 6; i++) {
+            topology.pipe(
+                    Topics.SHARD_EVENTS, key, new ShardDeleted(new ShardId(CHUNK, i), node(i), 3));
+        }
 
-assertThat(health().availableCount()).isZero();
-long deadlineNs = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-assertThat(topology.served().chunk(0).counts(List.of()).take(deadlineNs).counts()).hasSize(isGarbage ? 0 : 1);
-}
+        assertThat(health().availableCount()).isZero();
+        long deadlineNs = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        assertThat(topology.served().chunk(0).counts(List.of()).take(deadlineNs).counts())
+                .hasSize(isGarbage ? 0 : 1);
+    }
 
-@Test
+    @Test
     void returningNodeDeletesShardsRebuiltElsewhere() {
         topology.advanceSeconds(2, IntStream.range(0, NODES));
         topology.placeAndStore();

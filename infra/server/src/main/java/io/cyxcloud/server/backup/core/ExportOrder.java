@@ -34,7 +34,8 @@ public final class ExportOrder {
 
     /**
      * Returns the topics that are kept forever, except four. The importing software has the
-     * schemas. Quarantine, integrity and binding events describe the brokers of the exported cluster.
+     * schemas. Quarantine, integrity and binding events describe the brokers of the exported
+     * cluster.
      */
     public static List<Topic<?>> topics() {
         return Topics.ALL.stream()
@@ -42,7 +43,8 @@ public final class ExportOrder {
                         topic.retention() == TopicRetention.FOREVER
                                 && !topic.equals(Topics.SCHEMAS))
                 .filter(topic -> !topic.equals(Topics.QUARANTINE))
-                .filter(topic -> !topic.equals(Topics.LOG_INTEGRITY)).filter(topic -> !topic.equals(Topics.LOG_BINDINGS))
+                .filter(topic -> !topic.equals(Topics.LOG_INTEGRITY))
+                .filter(topic -> !topic.equals(Topics.LOG_BINDINGS))
                 .toList();
     }
 

@@ -171,10 +171,11 @@ final class PartitionRepair {
                 deleteIndexes(intact.directory(), segment.base());
             }
         }
-        rebuildEpochs(intact, start);}
+        rebuildEpochs(intact, start);
+    }
 
-static void rebuildEpochs(PartitionScan intact, long start) throws IOException {
-Path epochs = intact.directory().resolve(PartitionScan.EPOCHS);
+    static void rebuildEpochs(PartitionScan intact, long start) throws IOException {
+        Path epochs = intact.directory().resolve(PartitionScan.EPOCHS);
         if (intact.lacksEpochAt(start)) {
             writeEpochs(intact.directory(), intact.copy().runs());
         } else {

@@ -168,9 +168,11 @@ final class PartitionScan {
     }
 
     /** Returns whether the file of epochs is malformed, or begins after an offset. */
-boolean lacksEpochAt(long offset) { return epochs.floorKey(offset) == null; }
+    boolean lacksEpochAt(long offset) {
+        return epochs.floorKey(offset) == null;
+    }
 
-/** Returns whether a batch was rejected for which the file of epochs may be to blame. */
+    /** Returns whether a batch was rejected for which the file of epochs may be to blame. */
     boolean contradictsEpochs() {
         return contradictsEpochs;
     }

@@ -36,7 +36,8 @@ import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.raft.ElectionState;
 
 /**
- * Verifies and reads a log replica's directory. It changes nothing, except to undo the effects of a crash. Blocking and thread-safe.
+ * Verifies and reads a log replica's directory. It changes nothing, except to undo the effects of a
+ * crash. Blocking and thread-safe.
  */
 public record ReplicaFiles(Path root) implements ReplicaSource {
     static final String STARTS = "log-start-offset-checkpoint";
@@ -47,7 +48,7 @@ public record ReplicaFiles(Path root) implements ReplicaSource {
 
     private static final Pattern PARTITION_NAME = Pattern.compile("([\\w.-]+)-(\\d{1,9})");
 
-/** A hard disk takes several times as long to read this as to seek to it. */
+    /** A hard disk takes several times as long to read this as to seek to it. */
     static final int STEP_BYTES = 4 << 20;
 
     /** In Base64, this and one more batch fit a message of the peer API. */
@@ -191,22 +192,40 @@ public record ReplicaFiles(Path root) implements ReplicaSource {
     }
 
     /**
- * Restores the leader epochs of deleted records that a crash has brought back, for a broker that
- * starts without a {@link ReplicaRecovery}. Does nothing while a broker runs.
- */
-public void restoreEpochs() throws IOException {
-try (FileChannel lock = FileChannel.open(root.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-if (lock.tryLock() == null) { return; }
-Scanner scanner = scanner();
-for (String name : PartitionScan.names(root)) {
-Matcher parts = PARTITION_NAME.matcher(name);
-if (parts.matches() && Files.exists(root.resolve(name).resolve(PartitionScan.EPOCHS)) && !name.equals(LogPartition.CONTROLLER.toString())) {
-PartitionScan scan = scanner.open(new LogPartition(parts.group(1), Integer.parseInt(parts.group(2)), "", true));
-if (scan.lacksEpochAt(scan.copy().start())) {
-PartitionRepair.rebuildEpochs(scan.readFrom(0), scan.copy().start());
-}}}}}
+     * Restores the leader epochs of deleted records that a crash has brought back, for a broker
+     * that starts without a {@link ReplicaRecovery}. Does nothing while a broker runs.
+     */
+    public void restoreEpochs() throws IOException {
+        try (FileChannel lock =
+                FileChannel.open(
+                        root.resolve(".lock"),
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.WRITE)) {
+            if (lock.tryLock() == null) {
+                return;
+            }
+            Scanner scanner = scanner();
+            for (String name : PartitionScan.names(root)) {
+                Matcher parts = PARTITION_NAME.matcher(name);
+                if (parts.matches()
+                        && Files.exists(root.resolve(name).resolve(PartitionScan.EPOCHS))
+                        && !name.equals(LogPartition.CONTROLLER.toString())) {
+                    PartitionScan scan =
+                            scanner.open(
+                                    new LogPartition(
+                                            parts.group(1),
+                                            Integer.parseInt(parts.group(2)),
+                                            "",
+                                            true));
+                    if (scan.lacksEpochAt(scan.copy().start())) {
+                        PartitionRepair.rebuildEpochs(scan.readFrom(0), scan.copy().start());
+                    }
+                }
+            }
+        }
+    }
 
-ControllerFiles controller() {
+    ControllerFiles controller() {
         return new ControllerFiles(directory(LogPartition.CONTROLLER));
     }
 

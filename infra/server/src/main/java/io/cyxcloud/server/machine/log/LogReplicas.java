@@ -216,11 +216,15 @@ public final class LogReplicas implements AutoCloseable {
     }
 
     /** Returns the {@link ReplicaServer#endOffset} of a replica that is serving. Does not block. */
-public OptionalLong endOffset(int brokerId, TopicPartition partition, int leaderEpoch) {
-return servers().filter(server -> server.id() == brokerId).findFirst().map(server -> server.endOffset(partition, leaderEpoch)).orElse(OptionalLong.empty());
-}
+    public OptionalLong endOffset(int brokerId, TopicPartition partition, int leaderEpoch) {
+        return servers()
+                .filter(server -> server.id() == brokerId)
+                .findFirst()
+                .map(server -> server.endOffset(partition, leaderEpoch))
+                .orElse(OptionalLong.empty());
+    }
 
-/** Returns the disks whose replica is serving. Does not block. */
+    /** Returns the disks whose replica is serving. Does not block. */
     public Set<Disk> servingDisks() {
         return serving().keySet();
     }

@@ -183,7 +183,8 @@ public final class Machine implements AutoCloseable {
         KafkaAccess kafka = new KafkaAccess(brokers, shared.kafka().properties(), null);
         ProcessContext connected =
                 logUsers.add(
-                        ProcessContext.connect(shared, kafka, true, onFailure, monitor, startup)); connected.useLocalLeaders(replicas::endOffset);
+                        ProcessContext.connect(shared, kafka, true, onFailure, monitor, startup));
+        connected.useLocalLeaders(replicas::endOffset);
         MachineRoles started =
                 logUsers.add(
                         new MachineRoles(

@@ -17,7 +17,8 @@ class ExportOrderTest {
                                 .filter(topic -> topic.retention() == Topic.TopicRetention.FOREVER)
                                 .filter(topic -> !topic.equals(Topics.SCHEMAS))
                                 .filter(topic -> !topic.equals(Topics.QUARANTINE))
-                                .filter(topic -> !topic.equals(Topics.LOG_INTEGRITY)).filter(topic -> !topic.equals(Topics.LOG_BINDINGS))
+                                .filter(topic -> !topic.equals(Topics.LOG_INTEGRITY))
+                                .filter(topic -> !topic.equals(Topics.LOG_BINDINGS))
                                 .toList());
     }
 

@@ -87,8 +87,9 @@ class ReplicaRecoveryTest {
             CheckpointTable.write(epochs, trimmed);
             recoverAll();
             assertThat(CheckpointTable.read(epochs)).isEqualTo(complete);
-CheckpointTable.write(epochs, trimmed); files.restoreEpochs();
-assertThat(CheckpointTable.read(epochs)).as("a separate broker").isEqualTo(complete);
+            CheckpointTable.write(epochs, trimmed);
+            files.restoreEpochs();
+            assertThat(CheckpointTable.read(epochs)).as("a separate broker").isEqualTo(complete);
         }
     }
 

@@ -349,7 +349,7 @@ public final class SeparateRoles extends TestCluster {
     }
 
     /** Returns whether a role that has a process passes its readiness check. */
-public boolean isReady(String name) {
+    public boolean isReady(String name) {
         try (var _ =
                 URI.create("http://127.0.0.1:" + (role(name).port() + 1) + "/readyz")
                         .toURL()

@@ -57,10 +57,10 @@ public final class StreamFold {
 
     private StreamFold() {}
 
-/** Returns whether the stream's shards are to be deleted at a log time, in Unix ms. */
-public static boolean isGarbage(StreamRow row, long logMs, GarbageLimits limits) {
-return isBeingDeleted(row) || due(row, logMs, limits) == Due.DELETE;
-}
+    /** Returns whether the stream's shards are to be deleted at a log time, in Unix ms. */
+    public static boolean isGarbage(StreamRow row, long logMs, GarbageLimits limits) {
+        return isBeingDeleted(row) || due(row, logMs, limits) == Due.DELETE;
+    }
 
     /** Returns whether the event is a repetition from before the row's last command. */
     public static boolean isOutdated(StreamRow row, StreamEvent.ForStream event) {

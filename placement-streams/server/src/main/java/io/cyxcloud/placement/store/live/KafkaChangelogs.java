@@ -75,6 +75,11 @@ public final class KafkaChangelogs implements Changelogs {
         return Objects.requireNonNull(topics.get(changelog.topic())).topicId().toString();
     }
 
+    /** Throws if the whole log has been replaced, or if that is unknown. */
+    public void requireSameLog() throws IOException {
+        var _ = topicId(new TopicPartition(Topics.BUCKET_COMMANDS.name(), 0));
+    }
+
     @Override
     public Extent extent(TopicPartition changelog) throws IOException {
         long start = offset(changelog, OffsetSpec.earliest());
