@@ -247,6 +247,7 @@ public final class Topics {
                     BindingEvent.class,
                     Partitioning.ONE,
                     TopicRetention.FOREVER);
+
     public static final Topic<PurgeEvent> ERASURES =
             new Topic<>(
                     "cyx.erasures",

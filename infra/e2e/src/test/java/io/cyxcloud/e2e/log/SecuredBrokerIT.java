@@ -10,7 +10,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.endoffsets.KafkaEndOffsets;
-import io.cyxcloud.placement.endoffsets.LocalLeaders;
+import io.cyxcloud.placement.query.LocalLeaders;
 import io.cyxcloud.server.broker.BrokerServer;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.pki.CertificateAuthority;

@@ -17,7 +17,7 @@ import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.placement.client.StateDigests;
 import io.cyxcloud.placement.client.routing.HttpRoute;
 import io.cyxcloud.placement.client.routing.LocalFirstRoute;
-import io.cyxcloud.placement.endoffsets.LocalLeaders;
+import io.cyxcloud.placement.query.LocalLeaders;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.KeySection;

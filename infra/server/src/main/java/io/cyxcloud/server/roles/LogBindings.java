@@ -19,10 +19,11 @@ import java.util.stream.Stream;
 
 /**
  * The fold of one log's {@link BindingEvent}s, and its comparison with data directories. A
- * directory records its log in the name of an empty file. Not thread-safe.
+ * directory records its log and its former logs in the names of empty files. Not thread-safe.
  */
 final class LogBindings {
     private static final String MARKER_PREFIX = "log-id-";
+    private static final String FORMER = "former-";
     private static final String ADVICE =
             "Correct kafka.bootstrapServers. If the brokers lost their data, stop all roles, empty the brokers, and run 'cyxcloud log recover'";
 
@@ -76,18 +77,22 @@ final class LogBindings {
             }
         }
         others.removeIf(marker -> marker.endsWith(MARKER_PREFIX + logId));
-        if (!others.isEmpty() && !isRestored) {
+        boolean isSuperseded =
+                directories.stream()
+                        .anyMatch(one -> Files.exists(one.resolve(FORMER + MARKER_PREFIX + logId)));
+        if (!others.isEmpty() && (!isRestored || isSuperseded)) {
             return String.valueOf(others.getFirst().getFileName())
                     .substring(MARKER_PREFIX.length());
         }
-        for (Path other : others) {
-            DurableFiles.move(other, other.resolveSibling(MARKER_PREFIX + logId));
-        }
+
         for (Path directory : directories) {
             if (Files.notExists(directory.resolve(MARKER_PREFIX + logId))) {
                 var _ = Files.createFile(directory.resolve(MARKER_PREFIX + logId));
                 DurableFiles.sync(directory);
             }
+        }
+        for (Path other : others) {
+            DurableFiles.move(other, other.resolveSibling(FORMER + other.getFileName()));
         }
         return logId;
     }

@@ -184,7 +184,6 @@ final class PlacementRole {
             service.serveArchive(new FileArchive(files), ArchiveReaders::mayRead);
             context.startup().await(service::startupProgress);
             if (config.log().checkpoints()) {
-
                 startCheckpoints(name, config, context, service, hold, files, parts);
             } else {
                 CheckpointMeters.watch(parts.add(context.meters()), Optional::empty);

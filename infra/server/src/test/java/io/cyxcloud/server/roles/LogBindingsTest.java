@@ -45,8 +45,8 @@ class LogBindingsTest {
         log.apply(new LogRestored("old"));
         assertThat(log.hold(List.of(A, B))).isEmpty();
         assertThat(log.bind(both)).isEqualTo("new");
-        assertThat(new LogBindings("old").bind(List.of(used)))
-                .as("the old brokers return")
-                .isEqualTo("new");
+        LogBindings old = new LogBindings("old");
+        old.apply(new LogRestored("older"));
+        assertThat(old.bind(List.of(used))).as("the old brokers return").isEqualTo("new");
     }
 }

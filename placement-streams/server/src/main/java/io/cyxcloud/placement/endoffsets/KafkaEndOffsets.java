@@ -4,6 +4,7 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.placement.endoffsets.BrokerEndOffsetFetcher.Role;
 import io.cyxcloud.placement.query.EndOffsetSource;
+import io.cyxcloud.placement.query.LocalLeaders;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.cyxcloud.placement.endoffsets;
+package io.cyxcloud.placement.query;
 
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
