@@ -56,12 +56,21 @@ class ProjectedTablesTest {
 
     @Test
     void everyPrefixAndBatchingGivesTheSameTables() throws SQLException {
+        // A random log may have no open upload at any of the prefixes.
+        Set<String> untested = comparePrefixes();
+        for (int i = 0; i < 5 && !untested.isEmpty(); i++) {
+            untested.retainAll(comparePrefixes());
+        }
+        assertThat(untested).as("tables without rows, -Dseed=%d", seed).isEmpty();
+    }
+
+    /** Checks a new log, and returns the tables that were empty in every comparison. */
+    private Set<String> comparePrefixes() throws SQLException {
         List<ConsumerRecord<byte[], byte[]>> records =
                 new RandomLog(random, 1_000).interleaved(random);
         try (TestSchema batched = schema(records)) {
             int done = 0;
-            // Some tables, such as uploads, have rows only at times.
-            Set<String> filled = new HashSet<>();
+            Set<String> empty = new HashSet<>(batched.rows().keySet());
             for (int prefix : new int[] {500, records.size() / 2, records.size()}) {
                 batched.fold(records.subList(done, prefix), random, 40);
                 done = prefix;
@@ -72,14 +81,14 @@ class ProjectedTablesTest {
                 batched.rows()
                         .forEach((table, rows) -> {
                             if (!rows.isEmpty()) {
-                                filled.add(table);
+                                empty.remove(table);
                             }
                         });
             }
-            assertThat(filled).as("-Dseed=%d", seed).isEqualTo(batched.rows().keySet());
             assertThat(batched.query("select count(distinct day) || ' ' || max(kind) from usage"))
                     .as("lines of the first statement that closed the day")
                     .containsExactly("1 tenant");
+            return empty;
         }
     }
 
