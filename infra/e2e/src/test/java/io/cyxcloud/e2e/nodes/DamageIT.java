@@ -82,7 +82,9 @@ class DamageIT {
             assertThat(objects.get("victim")).isEqualTo(TestBucketClient.content("victim", SIZE));
 
             // The deep audit finds and reports the corruption that no read touched.
-            new VerifyRunner(cluster).awaitClean("--deep");
+            Awaitility.await("no difference")
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> new VerifyRunner(cluster).differences("--deep").isEmpty());
             assertThat(count(log, Topics.SHARD_EVENTS, ShardCorrupt.class))
                     .isGreaterThanOrEqualTo(DAMAGED_INDEXES.size());
         }
