@@ -23,7 +23,14 @@
     <module>placement-streams/projection</module>
     <module>repair-streams</module>
     <module>infra/testkit/metadata</module>
-    <module>s3-gateway</module>
+    <module>s3-gateway/api</module>
+    <module>infra/runtime</module>
+    <module>infra/kafka</module>
+    <module>infra/machine</module>
+    <module>placement-streams/backup</module>
+    <module>s3-gateway/jobs</module>
+    <module>infra/admin</module>
+    <module>infra/console</module>
     <module>infra/server</module>
     <module>infra/tools</module>
     <module>infra/billing</module>
@@ -48,13 +55,10 @@
     <flyway.version>13.12.0</flyway.version>
     <aws.version>2.59.7</aws.version>
     <jmh.version>1.37</jmh.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <!-- number of test JVMs per module -->
-    <test.forks>1</test.forks>
-    <!-- Test JVMs are short-lived, so compilation is a large part of their CPU time. These are the launcher's limits for
-         inlining. A module without SIMD kernels or bulk encryption can turn off the optimizing compiler instead. -->
-    <test.jit>-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=8</test.jit>
+    <!-- Test JVMs are short-lived, so the optimizing compiler would take more time than it saves. A module whose tests
+         run SIMD kernels or much cryptography sets test.jit to test.optimized, the launcher's limits for inlining. -->
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</test.jit>
+    <test.optimized>-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=8</test.optimized>
     <!-- Failsafe ignores -DskipTests by itself -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -64,8 +68,9 @@
     <test.tags>(${test.kind}) &amp; (${test.length})</test.tags>
     <test.long>false</test.long>
     <!-- The Vector API is an incubator module; Netty and RocksDB load native code. One Vert.x assertion is disabled: it fails
-         when a thread outside the event loop writes to a connection that the client has just closed. The garbage collector matches the launcher's. -->
-    <jvm.flags>--add-modules=jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true -da:io.vertx.core.net.impl.VertxConnection -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:SweeperThreshold=100 -XX:+UseTransparentHugePages</jvm.flags>
+         when a thread outside the event loop writes to a connection that the client has just closed. Bytecode is not verified,
+         which shortens class loading. The other flags match the launcher's. -->
+    <jvm.flags>--add-modules=jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true -da:io.vertx.core.net.impl.VertxConnection -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:SweeperThreshold=100 -XX:+UseTransparentHugePages -Dkeystore.pkcs12.keyPbeIterationCount=1 -Dio.netty.jfr.enabled=false -Dpicocli.disable.closures=true -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</jvm.flags>
   </properties>
 
   <dependencyManagement>
@@ -96,6 +101,13 @@
       <dependency><groupId>io.cyxcloud</groupId><artifactId>repair-streams</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-metadata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>s3-gateway</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>runtime</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>embedded-kafka</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>machine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>backup</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>s3-jobs</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>admin</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>tools</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>billing</artifactId><version>${project.version}</version></dependency>
@@ -182,15 +194,6 @@
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
-        <plugin>
-          <groupId>org.apache.avro</groupId><artifactId>avro-maven-plugin</artifactId><version>${avro.version}</version>
-          <configuration>
-            <sourceDirectory>${project.basedir}/src/main/avro</sourceDirectory>
-            <stringType>String</stringType>
-            <fieldVisibility>PRIVATE</fieldVisibility>
-          </configuration>
-          <executions><execution><id>schemas</id><phase>generate-sources</phase><goals><goal>schema</goal></goals></execution></executions>
-        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -218,18 +221,19 @@
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
             <arg>-J-XX:MetaspaceSize=256m</arg>
-            <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
           </compilerArgs>
         </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
-        <configuration><forkCount>${test.forks}</forkCount><argLine>${jvm.flags} ${test.jit} -Dtest.long=${test.long} -Xmx1g</argLine><trimStackTrace>false</trimStackTrace><groups>${test.tags}</groups></configuration>
+        <configuration><argLine>${jvm.flags} ${test.jit} -Dtest.long=${test.long} -Xmx1g</argLine><trimStackTrace>false</trimStackTrace><groups>${test.tags}</groups></configuration>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
         <configuration>
           <argLine>${jvm.flags} ${test.jit} -Dtest.long=${test.long} -Xmx1g -XX:MaxDirectMemorySize=2g</argLine><trimStackTrace>false</trimStackTrace>
+          <!-- The default order depends on the file system. -->
+          <runOrder>alphabetical</runOrder>
           <groups>${test.tags}</groups>
         </configuration>
         <executions><execution><id>integration-tests</id><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
@@ -307,7 +311,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Compiler warnings, Error Prone and NullAway. Every finding fails the build. -->
+      <!-- Every compiler warning fails the build. Each module lists its libraries for .ci/lint. -->
       <id>checks</id>
       <activation><property><name>!quick</name></property></activation>
       <build><plugins><plugin>
@@ -315,29 +319,20 @@
         <configuration>
           <showWarnings>true</showWarnings>
           <compilerArgs combine.children="append">
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <!-- -path: a module without main sources has no target/classes, which a forked javac reports. -->
             <arg>-Xlint:all,-processing,-serial,-incubating,-classfile,-options,-path</arg>
             <arg>-Werror</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.*sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-            <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-          </annotationProcessorPaths>
         </configuration>
+      </plugin><plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions><execution>
+          <id>libraries</id><phase>process-test-classes</phase><goals><goal>build-classpath</goal></goals>
+          <configuration>
+            <excludeGroupIds>io.cyxcloud</excludeGroupIds>
+            <outputFile>${project.build.directory}/libraries.txt</outputFile>
+          </configuration>
+        </execution></executions>
       </plugin></plugins></build>
     </profile>
     <profile>

@@ -6,7 +6,6 @@
   <artifactId>events</artifactId>
   <name>CyxCloud events</name>
   <description>Values, commands, events, Avro schemas, serdes, topic catalogue</description>
-  <properties><test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</test.jit></properties>
 
   <dependencies>
     <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId></dependency>
@@ -19,7 +18,12 @@
   </dependencies>
   <build>
     <plugins>
-      <plugin><groupId>org.apache.avro</groupId><artifactId>avro-maven-plugin</artifactId></plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><id>fixtures</id><goals><goal>test-jar</goal></goals>
+          <configuration><excludes><exclude>logback-test.xml</exclude></excludes></configuration>
+        </execution></executions>
+      </plugin>
     </plugins>
   </build>
   <profiles>

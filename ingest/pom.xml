@@ -6,6 +6,7 @@
   <artifactId>ingest</artifactId>
   <name>CyxCloud ingest</name>
   <description>Data path: checksums, encryption, erasure coding, quorum writes, reads and rebuilds</description>
+  <properties><test.jit>${test.optimized}</test.jit></properties>
 
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store-client</artifactId></dependency>

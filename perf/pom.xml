@@ -6,6 +6,7 @@
   <artifactId>perf</artifactId>
   <name>CyxCloud perf</name>
   <description>Kernel and whole-system benchmarks</description>
+  <properties><test.jit>${test.optimized}</test.jit></properties>
 
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>cli</artifactId></dependency>
@@ -18,10 +19,10 @@
   <build>
     <plugins>
       <plugin>
-        <!-- JMH generates its harness. Error Prone skips generated sources. -->
+        <!-- JMH generates its harness. -->
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <annotationProcessorPaths combine.children="append">
+          <annotationProcessorPaths>
             <path><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></path>
           </annotationProcessorPaths>
         </configuration>

@@ -7,18 +7,33 @@ import os
 import signal
 import socket
 import subprocess
+import threading
 import time
 
 HOME = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 CYXCLOUD = os.path.join(HOME, "cyxcloud")
 COMMAND_SECONDS_MAX = 1800
 STOP_SECONDS_MAX = 30
+LONG = bool(os.environ.get("CYX_LONG"))
+JAVA_OPTIONS = os.environ.get("CYXCLOUD_JAVA_OPTS", "")
+JIT_DIRECTIVES = os.path.join(HOME, "infra/e2e/src/test/resources/io/cyxcloud/e2e/support/kernels-only.json")
 
 passed, failed, skipped = [], [], []
 
 
 class Failed(Exception):
     pass
+
+
+def short_lived(*options):
+    """Returns the launcher's environment for JVM options that only the default profile uses."""
+    return {} if LONG else {"CYXCLOUD_JAVA_OPTS": " ".join([*options, JAVA_OPTIONS])}
+
+
+# The optimizing compiler does not pay off within minutes, except for the SIMD kernels on bulk data.
+QUICK_START = "-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
+SERVER_ENV = short_lived(QUICK_START, "-XX:TieredStopAtLevel=1")
+BULK_SERVER_ENV = short_lived(QUICK_START, f"-XX:CompilerDirectivesFile={JIT_DIRECTIVES}")
 
 
 def run(*command, env=None, check=True):
@@ -64,7 +79,44 @@ def check(name, function):
 
 def skip(name, reason):
     skipped.append(name)
-    print(f"skip {name}: {reason}", flush=True)
+    print(f"skip {name}: {reason}\n", end="", flush=True)
+
+
+@contextlib.contextmanager
+def checking(command, env, cwd=None, seconds_max=COMMAND_SECONDS_MAX):
+    """Runs a process during the block, and waits for it. Prints and counts its checks' outcomes.
+
+    Raises Failed if the process reports no check, or fails without reporting a failed one.
+    """
+    outcomes, seen = {"ok   ": passed, "FAIL ": failed, "skip ": skipped}, set()
+
+    def count(lines):
+        for line in lines:
+            if not line.startswith("clients: "):  # the summary of a nested run
+                print(line, end="", flush=True)
+            if line[:5] in outcomes:
+                outcomes[line[:5]].append(line)
+                seen.add(line[:5])
+
+    with subprocess.Popen(
+        ["timeout", str(seconds_max), *command],
+        cwd=cwd,
+        env=env,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        encoding="utf-8",
+        errors="replace",
+    ) as process:
+        counter = threading.Thread(target=count, args=[process.stdout])
+        counter.start()
+        try:
+            yield process
+            process.wait()
+        finally:
+            process.terminate()  # if interrupted; `timeout` passes it on to all descendants
+            counter.join()
+    require(process.returncode == 0 or "FAIL " in seen, f"the process exited with {process.returncode}")
+    require(seen, "the process reported no check")
 
 
 def same_trees(left, right):

@@ -10,7 +10,7 @@ import socket
 import tempfile
 
 from clientchecks import pages
-from clientchecks.harness import CYXCLOUD, free_port, require, run, running, wait_until, write
+from clientchecks.harness import BULK_SERVER_ENV, CYXCLOUD, free_port, require, run, running, wait_until, write
 
 START_SECONDS_MAX = 300  # the first start builds
 KEY_NAMES = ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")
@@ -43,7 +43,7 @@ def http(work, *options):
     disks, port = [os.path.join(work, f"d{number}") for number in range(1, 5)], free_port()
     command = [CYXCLOUD, "server", "--address=127.0.0.1", f"--port={port}", *disks, *options]
     command.append("--set=notifications.targets=uploads=kafka:uploads")  # for the console's tests
-    with tempfile.TemporaryFile("a+b") as log, running(command, log) as process:
+    with tempfile.TemporaryFile("a+b") as log, running(command, log, BULK_SERVER_ENV) as process:
 
         def console():
             log.seek(0)

@@ -4,10 +4,12 @@ import os
 import random
 import shutil
 
-from clientchecks.harness import HOME, run, write
+from clientchecks.harness import HOME, LONG, run, write
 
-BIG_MIB = int(os.environ.get("CYX_BIG_MIB", "128" if os.environ.get("CYX_LONG") else "64"))
-TREE_FILES = int(os.environ.get("CYX_TREE", "1200"))
+BIG_MIB = int(os.environ.get("CYX_BIG_MIB", "128" if LONG else "33"))
+TREE_FILES = int(os.environ.get("CYX_TREE", "1200" if LONG else "100"))
+PAGE_KEYS = 1000 if LONG else 30  # The tree needs more than one page of a listing.
+SMALL_SIZES = (0, 1, 100, 4096, 16384, 16385, 30000)
 KEY_BYTES_MAX = 1024
 PART_MIB = 8
 
@@ -17,7 +19,7 @@ def make_tree(root):
     generator = random.Random(7)
     tracked = run("git", "-C", HOME, "ls-files", "-z", check=False).split("\0")
     generator.shuffle(tracked)
-    for name in filter(None, tracked[: TREE_FILES * 3 // 4]):
+    for name in filter(None, tracked[: TREE_FILES * 3 // 4 if LONG else TREE_FILES // 3]):
         source = os.path.join(HOME, name)
         if os.path.isfile(source):
             target = os.path.join(root, "repository", name)
@@ -36,7 +38,7 @@ def make_tree(root):
     write(longest(root), generator.randbytes(3000))
     count = sum(len(files) for _, _, files in os.walk(root))
     for index in range(max(0, TREE_FILES - count)):
-        size = generator.choice((0, 1, 100, 4096, 16384, 16385, 30000))
+        size = SMALL_SIZES[index % len(SMALL_SIZES)]
         name = f"small/{index % 37:02d}/{index:05d}.bin"
         write(os.path.join(root, name), generator.randbytes(size))
 

@@ -6,9 +6,10 @@
   <artifactId>billing</artifactId>
   <name>CyxCloud billing</name>
   <description>Usage statements and settlement</description>
+  <properties><test.jit>${test.optimized}</test.jit></properties>
 
   <dependencies>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>server</artifactId></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>runtime</artifactId></dependency>
     <dependency><groupId>software.sava</groupId><artifactId>sava-core</artifactId></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-base</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -6,6 +6,7 @@
   <artifactId>cli</artifactId>
   <name>CyxCloud cli</name>
   <description>The cyxcloud command and the development cluster</description>
+  <properties><test.jit>${test.optimized}</test.jit></properties>
 
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>server</artifactId></dependency>

@@ -6,15 +6,21 @@
   <artifactId>e2e</artifactId>
   <name>CyxCloud e2e</name>
   <description>End-to-end tests and architecture rules</description>
+  <properties><test.jit>${test.optimized}</test.jit></properties>
 
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-base</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-cluster</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
+    <!-- Child processes run the assembled jars. -->
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>dist</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>perf</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>events</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>runtime</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>backup</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>billing</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3-transfer-manager</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>iam</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk.crt</groupId><artifactId>aws-crt</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.minio</groupId><artifactId>minio</artifactId><version>9.0.4</version><scope>test</scope></dependency>
@@ -33,7 +39,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <!-- Child processes must use only their configuration file. One that inherits this variable finds no broker. -->
-          <environmentVariables><CYXCLOUD_BROKER_PORT>0</CYXCLOUD_BROKER_PORT></environmentVariables>
+          <environmentVariables><CYXCLOUD_BROKER_CONTROLLER_PORT>0</CYXCLOUD_BROKER_CONTROLLER_PORT></environmentVariables>
         </configuration>
       </plugin>
     </plugins>
@@ -41,28 +47,15 @@
 
   <profiles>
     <profile>
-      <!-- Fault suites tagged "concurrent" mostly wait, so -Dconcurrent.forks=2 can pair them. The others run first, alone. -->
+      <!-- The fault suites start many processes, which share a class archive. -->
       <id>faults</id>
-      <properties><concurrent.forks>1</concurrent.forks></properties>
       <build>
         <plugins>
           <plugin>
             <artifactId>maven-failsafe-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>integration-tests</id>
-                <configuration><groups>${test.tags} &amp; !concurrent</groups></configuration>
-              </execution>
-              <execution>
-                <id>concurrent-tests</id>
-                <goals><goal>integration-test</goal><goal>verify</goal></goals>
-                <configuration>
-                  <groups>${test.tags} &amp; concurrent</groups>
-                  <forkCount>${concurrent.forks}</forkCount>
-                  <summaryFile>${project.build.directory}/failsafe-reports/concurrent-summary.xml</summaryFile>
-                </configuration>
-              </execution>
-            </executions>
+            <configuration>
+              <systemPropertyVariables><test.archive>true</test.archive></systemPropertyVariables>
+            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -5,49 +5,11 @@
   <parent><groupId>io.cyxcloud</groupId><artifactId>cyxcloud-parent</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>server</artifactId>
   <name>CyxCloud server</name>
-  <description>Configuration, PKI, embedded broker, roles, metrics, tracing and console</description>
+  <description>Starts and connects the roles</description>
 
   <dependencies>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store-node</artifactId></dependency>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-server</artifactId></dependency>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-projection</artifactId></dependency>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>repair-streams</artifactId></dependency>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>s3-gateway</artifactId></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId></dependency>
-    <!-- the broker declares these in runtime scope, but we compile against them -->
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-raft</artifactId></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server</artifactId></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId></dependency>
-    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-to-slf4j</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId><version>2.2.0</version></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
-    <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
-    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
-    <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-sdk</artifactId></dependency>
-    <dependency><groupId>io.vertx</groupId><artifactId>vertx-web</artifactId></dependency>
-    <dependency>
-      <groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId>
-      <!-- use the JDK's HTTP client -->
-      <exclusions><exclusion><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-okhttp</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-jdk</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>compile</scope></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>console</artifactId></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>runtime</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-base</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>runtime</scope></dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions><execution><id>fixtures</id><goals><goal>test-jar</goal></goals>
-          <configuration><excludes><exclude>logback-test.xml</exclude></excludes></configuration>
-        </execution></executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

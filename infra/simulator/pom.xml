@@ -6,6 +6,7 @@
   <artifactId>simulator</artifactId>
   <name>CyxCloud simulator</name>
   <description>Deterministic cluster simulator and durability estimates</description>
+  <properties><test.jit>${test.optimized}</test.jit></properties>
 
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-server</artifactId></dependency>

@@ -8,12 +8,11 @@
   <description>Log archive, salvage, audit, transfer and the Kafka Connect converter</description>
 
   <dependencies>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>server</artifactId></dependency>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>admin</artifactId></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>backup</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <!-- for the converter; the Connect worker provides it -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-api</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
-    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></dependency>
-    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3-transfer-manager</artifactId></dependency>
+    <!-- profiles, credentials and media types; requests use the client in s3-jobs -->
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>auth</artifactId></dependency>
   </dependencies>
 </project>

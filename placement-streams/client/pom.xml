@@ -6,6 +6,7 @@
   <artifactId>placement-client</artifactId>
   <name>CyxCloud placement-client</name>
   <description>Metadata interface, query protocol, listing merge and placement function</description>
+  <properties><test.jit>${test.optimized}</test.jit></properties>
 
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>events</artifactId></dependency>

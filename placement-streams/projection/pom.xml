@@ -6,7 +6,6 @@
   <artifactId>placement-projection</artifactId>
   <name>CyxCloud placement-projection</name>
   <description>Projection of the event log into PostgreSQL</description>
-  <properties><test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</test.jit></properties>
 
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>events</artifactId></dependency>

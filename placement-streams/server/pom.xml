@@ -6,7 +6,6 @@
   <artifactId>placement-server</artifactId>
   <name>CyxCloud placement-server</name>
   <description>Metadata service: Kafka Streams folds of buckets, objects, chunks, membership and identities</description>
-  <properties><test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</test.jit></properties>
 
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-client</artifactId></dependency>

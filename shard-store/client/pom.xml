@@ -6,6 +6,7 @@
   <artifactId>shard-store-client</artifactId>
   <name>CyxCloud shard-store-client</name>
   <description>Shard wire protocol, client and hashing</description>
+  <properties><test.jit>${test.optimized}</test.jit></properties>
 
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>events</artifactId></dependency>

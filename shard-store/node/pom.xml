@@ -6,6 +6,7 @@
   <artifactId>shard-store-node</artifactId>
   <name>CyxCloud shard-store-node</name>
   <description>Storage node: storage engine, shard server, relay and reconciliation</description>
+  <properties><test.jit>${test.optimized}</test.jit></properties>
 
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store-client</artifactId></dependency>

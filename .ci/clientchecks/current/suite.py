@@ -1,7 +1,6 @@
 """Runs the checks of each current client in a process with a clean environment."""
 
 import os
-import subprocess
 
 from clientchecks import conda, harness
 
@@ -35,30 +34,9 @@ def run_client(name, route, work):
     """Prints and counts the outcomes of a client's checks. Raises Failed if its process fails."""
     prefix, home = conda.install(CLIENTS[name]), os.path.join(work, "current", name)
     os.makedirs(home)
-    command = ["timeout", str(CLIENT_SECONDS_MAX), os.path.join(prefix, "bin", "python")]
-    with subprocess.Popen(
-        [*command, "-m", "clientchecks.current", name, route.name],
-        cwd=home,
-        env=environment(prefix, home, route),
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.PIPE,
-        encoding="utf-8",
-    ) as process:
-        try:
-            count_outcomes(process.stdout)
-            process.wait()
-        finally:
-            process.terminate()  # if interrupted; `timeout` passes it on to all descendants
-    harness.require(process.returncode == 0, f"the process exited with {process.returncode}")
-
-
-def count_outcomes(lines):
-    for line in lines:
-        print(line, end="", flush=True)
-        if line.startswith("ok   "):
-            harness.passed.append(line)
-        elif line.startswith("FAIL "):
-            harness.failed.append(line)
+    command = [os.path.join(prefix, "bin", "python"), "-m", "clientchecks.current", name, route.name]
+    with harness.checking(command, environment(prefix, home, route), home, CLIENT_SECONDS_MAX) as process:
+        process.wait()
 
 
 def environment(prefix, home, route):

@@ -4,10 +4,10 @@ import os
 import re
 import shutil
 
-from clientchecks.harness import HOME, check, require, run, same_trees, sha256, skip
+from clientchecks.harness import HOME, LONG, check, require, run, same_trees, sha256, skip
 from clientchecks.system.stores import eventually
 from clientchecks.system.tools import REGION, find_aws
-from clientchecks.testdata import BIG_MIB, PART_MIB, TREE_FILES
+from clientchecks.testdata import BIG_MIB, PAGE_KEYS, PART_MIB, TREE_FILES
 
 
 def readme_checks(data, endpoint, tree, big, work):
@@ -39,6 +39,8 @@ def readme_checks(data, endpoint, tree, big, work):
             attempt()
 
     require(len(commands) > 4, "too few commands found in the README section")
+    if not LONG:  # DocumentedCommandsIT runs the others.
+        commands = [command for command in commands if " mb " in command or " aws " in command]
     for command in commands:
         check("README: " + command.partition(" #")[0].strip(), lambda: run_documented(command))
 
@@ -53,7 +55,7 @@ def aws_checks(aws, endpoint, tree, big, work):
         s3("mb", f"s3://{bucket}")
         s3("sync", "--only-show-errors", tree, f"s3://{bucket}/tree")
         back = os.path.join(work, "aws-tree")
-        s3("sync", "--only-show-errors", f"s3://{bucket}/tree", back)
+        s3("sync", "--only-show-errors", f"s3://{bucket}/tree", back, f"--page-size={PAGE_KEYS}")
         same_trees(tree, back)
         again = s3("sync", tree, f"s3://{bucket}/tree").strip()
         require("upload:" not in again, f"the second sync uploaded files: {again[:300]}")

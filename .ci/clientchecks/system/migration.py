@@ -9,18 +9,35 @@ import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from clientchecks.harness import COMMAND_SECONDS_MAX, CYXCLOUD, check, raises, require, require_equal, run, write
+from clientchecks.harness import (
+    COMMAND_SECONDS_MAX,
+    CYXCLOUD,
+    LONG,
+    check,
+    raises,
+    require,
+    require_equal,
+    run,
+    write,
+)
 from clientchecks.system.replication import replication_checks
 from clientchecks.system.stores import ROOT, SECRET, Store, eventually, program, repeating
+from clientchecks.system.tools import find_boto3, isolate
 
 MIB = 1 << 20
 PLAIN_KEYS = ["a b+c%d&ü", "empty", "directory/", "directory/file", "parts"]
 VERSIONED_KEYS = ["old", "deleted", "revived", "parts"]
 LOCKED_KEYS = ["unlocked", "held", "retained"]
 EXIT_PROBLEMS = 3
+KILLS = 2 if LONG else 1
+RESTORED_KEYS = 300 if LONG else 100
 
 
-def migration_checks(boto3, _endpoint, _tree, _big, work):
+def migration_checks(work):
+    boto3 = find_boto3()
+    require(boto3, "boto3 is not installed")
+    isolate(work)
+    os.environ.pop("AWS_CA_BUNDLE", None)  # rclone fails to start if this is set
     with Store(boto3, "cyxcloud", work) as target:
         check("migration: start a server", target.start)
         # With this flag, ETags look like MD5s but need not be.
@@ -29,16 +46,18 @@ def migration_checks(boto3, _endpoint, _tree, _big, work):
             check("migration: a dry run changes nothing", moving.dry_run)
             check("migration: versions, locks and settings of MinIO", moving.copy)
             check("migration: a bucket reads through before anything is copied", moving.read_through)
-            check("migration: a client works through two kills and an outage of the source", moving.interrupted)
-            check("snapshots: a throttled restore survives the same kills", moving.finish_restore)
+            check("migration: a client works through kills and an outage of the source", moving.interrupted)
+            check("snapshots: a throttled restore survives the same kills", moving.resume_restore)
             check("migration: differences are found, and only they are copied", moving.differences)
             check("migration: MinIO's keys work, with their restrictions", moving.identities)
-        replication_checks(boto3, target, work)
-        if os.environ.get("CYX_LONG"):
+            check("snapshots: the resumed restore finishes", moving.finish_restore)
+        with Store(boto3, "seaweedfs", work) as source:
+            source.launch()  # It takes a while to elect itself.
+            replication_checks(boto3, target, work)
+            check("migration: SeaweedFS", FromSeaweed(source, target).copy)
+        if LONG:
             with Store(boto3, "minio", work) as source:
                 check("migration: at least as fast as rclone", FromMinio(source, target).speed)
-        with Store(boto3, "seaweedfs", work) as source:
-            check("migration: SeaweedFS", FromSeaweed(source, target).copy)
         target.kill()
 
 
@@ -50,7 +69,7 @@ class Migration:
         command = [CYXCLOUD, "migrate", *arguments, "--endpoint", self.target.endpoint]
         if arguments[0] in ("start", "verify"):
             command += ["--source-endpoint", self.source.endpoint]
-        env = {**os.environ, "AWS_ACCESS_KEY_ID": ROOT, "AWS_SECRET_ACCESS_KEY": SECRET}
+        env = {**os.environ, **self.target.command_env}
         result = subprocess.run(command, env=env, capture_output=True, text=True, timeout=COMMAND_SECONDS_MAX)
         require(result.returncode == status, f"exit {result.returncode}: {result.stdout[-2500:]}{result.stderr[-500:]}")
         return result.stdout
@@ -134,7 +153,8 @@ class FromMinio(Migration):
         self.put("locked", "retained", ObjectLockMode="COMPLIANCE", ObjectLockRetainUntilDate=until)
         self.mc("retention", "set", "--default", "governance", "30d", "old/locked")
 
-        output = eventually(lambda: self.cli("status")) + self.cli("start", "--dry-run")
+        eventually(lambda: self.target.admin("jobs"))
+        output = self.cli("start", "--dry-run")
         require_all(output, "versioned: 4 keys, 13 versions to copy", "copy the lifecycle setting", "does not list a/b")
         require_equal(self.new.list_buckets()["Buckets"], [])
 
@@ -153,7 +173,7 @@ class FromMinio(Migration):
 
     def await_status(self, condition, bucket="many"):
         def read():
-            status = self.target.admin(f"migrations/show?bucket={bucket}")
+            status = self.target.admin(f"jobs/show?id=migration%2F{bucket}")
             require(condition(status), f"{status}")
             return status
 
@@ -172,7 +192,7 @@ class FromMinio(Migration):
         self.put("live", "read", 300_000, Metadata={"colour": "blue"})
         self.mc("anonymous", "set", "download", "old/live")
         self.cli("start", "live", "--read-through", "--no-wait", "--rate", "256KiB")
-        self.target.admin("migrations/update", bucket="live", state="PAUSED")
+        self.target.admin("jobs/update", id="migration/live", paused=True)
         where = {"Bucket": "live", "Key": "read"}
         require_equal(*(s3.get_object(Range="bytes=7-99999", **where)["Body"].read() for s3 in (self.old, self.new)))
         require_equal(self.target.describe(**where), self.source.describe(**where))
@@ -187,12 +207,12 @@ class FromMinio(Migration):
         with raises(OSError):
             self.target.admin("migrations/detach", bucket="live")
 
-        self.target.admin("migrations/update", bucket="live", state="RUNNING", rate=0)
+        self.target.admin("jobs/update", id="migration/live", paused=False, rate=0)
         self.await_status(lambda status: status["state"] == "FINISHED", "live")
         with raises(self.new.exceptions.ClientError):
             self.new.get_bucket_policy(Bucket="live")
         self.cli("verify", "live", "--no-wait")
-        totals = self.await_status(lambda status: status["state"] == "FINISHED", "live")["summary"]["totals"]
+        totals = self.await_status(lambda status: status["state"] == "FINISHED", "live")["result"]["progress"]["totals"]
         require_equal((totals["versions"], totals["problems"]), (18, 0))
         self.cli("detach", "live")
         require_all(self.cli("start", "live", "--quick"), "0 versions copied", "clients have changed")
@@ -226,23 +246,29 @@ class FromMinio(Migration):
     def begin_restore(self):
         """The restore of a snapshot shares the migration's kills."""
         self.new.create_bucket(Bucket="restored")
-        keys = [{"Key": f"{i:03}"} for i in range(300)]
+        keys = [{"Key": f"{i:03}"} for i in range(RESTORED_KEYS)]
         with ThreadPoolExecutor(8) as threads:
             list(threads.map(lambda key: self.new.put_object(Bucket="restored", Body=key["Key"], **key), keys))
         self.target.admin("snapshots/create", bucket="restored", name="full")
         self.new.delete_objects(Bucket="restored", Delete={"Objects": keys})
-        self.target.admin("snapshots/restore", bucket="restored", name="full", rate=1)
+        self.restore_id = self.target.admin("history/restore", bucket="restored", to="full", rate=1)["id"]
 
-    def finish_restore(self):
-        paused = self.target.admin("snapshots?bucket=restored")["restore"]
-        require(paused["state"] == "PAUSED" and 0 < paused["changed"] < 300, f"{paused}")
+    def restore_job(self):
+        return self.target.admin("jobs/show?id=" + self.restore_id.replace("/", "%2F"))
+
+    def resume_restore(self):
+        paused = self.restore_job()
+        require(paused["state"] == "PAUSED" and 0 < paused["result"]["changed"] < RESTORED_KEYS, f"{paused}")
         with raises(OSError):
             self.target.admin("snapshots/delete", bucket="restored", name="full")
-        self.new.put_object(Bucket="restored", Key="300")  # A write after the start stays.
-        self.target.admin("snapshots/restore/update", bucket="restored", state="RUNNING", rate=0)
-        eventually(lambda: require_equal(self.target.admin("snapshots?bucket=restored")["restore"]["state"], "FINISHED"))
-        require_equal(self.keys("restored"), [f"{i:03}" for i in range(301)])
-        require_equal(self.new.get_object(Bucket="restored", Key="299")["Body"].read(), b"299")
+        self.new.put_object(Bucket="restored", Key=str(RESTORED_KEYS))  # A write after the start stays.
+        self.target.admin("jobs/update", id=self.restore_id, paused=False, rate=0)
+
+    def finish_restore(self):
+        eventually(lambda: require_equal(self.restore_job()["state"], "FINISHED"))
+        require_equal(self.keys("restored"), [f"{i:03}" for i in range(RESTORED_KEYS + 1)])
+        last = f"{RESTORED_KEYS - 1:03}"
+        require_equal(self.new.get_object(Bucket="restored", Key=last)["Body"].read(), last.encode())
 
     def interrupted(self):
         self.bucket("many", ObjectLockEnabledForBucket=True)
@@ -254,26 +280,26 @@ class FromMinio(Migration):
         self.put_all("many", {f"ab/{i}": 10 for i in range(890)})
         for _ in range(60):  # spans two pages of the listing
             self.put("many", "b", 100_000, ObjectLockLegalHoldStatus="ON")
-        self.put_parts("many", "c", [16 * MIB] * 4)  # takes minutes at this rate
+        self.put_parts("many", "c", [16 * MIB] * (4 if LONG else 2))  # takes minutes at this rate
         self.begin_restore()
         self.cli("start", "many", "--read-through", "--no-wait", "--rate", "256KiB")
         seed, changed = random.getrandbits(32), set()
         print(f"     seed {seed}", flush=True)
         chance = random.Random(seed)
         with repeating(lambda: self.use(model, changed, chance)):
-            for _ in range(2):
+            eventually(lambda: require(self.restore_job()["result"]["changed"], "nothing was restored"))
+            for _ in range(KILLS):
                 since_ms = time.time() * 1000
-                self.await_status(lambda status: status["active"] and status["updatedMs"] > since_ms + 3000)
+                self.await_status(lambda status: status["worker"] and status["updatedMs"] > since_ms + 3000)
                 self.target.kill()
                 self.target.start()
-            eventually(lambda: self.cli("pause", "many"))
-            self.target.admin("snapshots/restore/update", bucket="restored", state="PAUSED")
+            eventually(lambda: self.target.admin("jobs/update", id="migration/many", paused=True))
+            self.target.admin("jobs/update", id=self.restore_id, paused=True)
             self.source.kill()
-            self.cli("throttle", "many", "0")
-            self.cli("resume", "many")
+            self.target.admin("jobs/update", id="migration/many", paused=False, rate=0)
             self.await_status(lambda status: "retrying" in status["message"])
             self.source.start()
-            totals = self.await_status(lambda status: status["state"] == "FINISHED")["summary"]["totals"]
+            totals = self.await_status(lambda status: status["state"] == "FINISHED")["result"]["progress"]["totals"]
             require_equal((totals["keys"], totals["problems"]), (1052, 0))
             self.target.admin("migrations/detach", bucket="many")
         require_equal([key for key in self.keys("many") if key[1:2] == "/"], sorted(model))
@@ -376,7 +402,8 @@ class FromSeaweed(Migration):
         keys = ["file", "file/below", "d.0", "d-0", "a b+c%d&ü"]
         for key in keys:
             eventually(lambda: self.put("weed", key))
-        self.put_all("weed", {f"d/{i}": 10 for i in range(1005)})
+        below = {f"d/{i}": 10 for i in range(1005 if LONG else 12)}  # A page has 1,000 keys.
+        self.put_all("weed", below)
         self.fill_versions("weed-versions")
         rule = {"AllowedOrigins": ["https://example.com"], "AllowedMethods": ["GET"], "MaxAgeSeconds": 60}
         self.old.put_bucket_cors(Bucket="weed", CORSConfiguration={"CORSRules": [rule]})
@@ -384,7 +411,7 @@ class FromSeaweed(Migration):
         require_all(output, "SeaweedFS renames")
         require(problems(output) == {"weed/file/:"}, output[-3000:])
         keys.remove("file")
-        require_equal({key for key, _ in self.target.etags("weed")} ^ {*keys, *(f"d/{i}" for i in range(1005))}, set())
+        require_equal({key for key, _ in self.target.etags("weed")} ^ {*keys, *below}, set())
         for key in keys:
             require_equal(self.target.describe(Bucket="weed", Key=key), self.source.describe(Bucket="weed", Key=key))
         self.require_same("weed-versions", VERSIONED_KEYS)

@@ -5,7 +5,7 @@ import random
 import time
 
 from clientchecks.harness import CYXCLOUD, check, require, require_equal, run
-from clientchecks.system.stores import ROOT, SECRET, Store, eventually, repeating
+from clientchecks.system.stores import Store, eventually, repeating
 
 KEYS = ["a", "b/c", "d e+ü"]
 
@@ -20,17 +20,17 @@ def replication_checks(boto3, primary, work):
 
 
 def cli(store, *arguments):
-    env = {"AWS_ACCESS_KEY_ID": ROOT, "AWS_SECRET_ACCESS_KEY": SECRET}
-    return run(CYXCLOUD, "replication", *arguments, "--endpoint", store.endpoint, env=env)
+    return run(CYXCLOUD, "replication", *arguments, "--endpoint", store.endpoint, env=store.command_env)
 
 
 def recovery_points(store):
-    return {one["bucket"]: one["recoveryPointMs"] for one in store.admin("replication")["targets"]}
+    jobs = store.admin("jobs?prefix=replication")["jobs"]
+    return {job["result"]["bucket"]: job["result"]["recoveryPointMs"] for job in jobs}
 
 
 def catch_up(store):
     now_ms = time.time() * 1000
-    eventually(lambda: require(min(recovery_points(store).values()) > now_ms, f"{store.admin('replication')}"))
+    eventually(lambda: require(min(recovery_points(store).values()) > now_ms, f"{store.admin('jobs')}"))
 
 
 def versions(store, bucket, *fields):

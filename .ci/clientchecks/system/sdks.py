@@ -6,7 +6,7 @@ import urllib.error
 import urllib.request
 
 from clientchecks import pages
-from clientchecks.harness import CYXCLOUD, HOME, Failed, check, require, run, sha256, skip
+from clientchecks.harness import CYXCLOUD, HOME, LONG, SERVER_ENV, Failed, check, checking, require, run, sha256, skip
 from clientchecks.system.tools import REGION, can_mount, make_bucket, mounted, rclone_settings
 from clientchecks.testdata import BIG_MIB, PART_MIB
 
@@ -60,7 +60,7 @@ def boto3_checks(boto3, endpoint, tree, big, work):
         require("Uploads" not in client.list_multipart_uploads(Bucket=bucket), "uploads remain after the abort")
 
     def paging():
-        names = [f"list/{'x' if i % 2 else 'y'}/{i:04d} ü+%" for i in range(250)]
+        names = [f"list/{'x' if i % 2 else 'y'}/{i:04d} ü+%" for i in range(250 if LONG else 40)]
         for name in names:
             client.put_object(Bucket=bucket, Key=name, Body=b"1")
         for kind in ("list_objects_v2", "list_objects"):
@@ -156,9 +156,9 @@ def javascript_checks(npm, endpoint, tree, big, work):
 
     def console(file):
         env = {"AWS_ENDPOINT_URL": endpoint, "CYX_CHROMIUM": shutil.which("chromium"), "CYX_CLI": CYXCLOUD}
-        env["CYX_PICTURES"] = os.environ.get("CYX_PICTURES", os.path.join(work, "pictures"))
-        # The dot reporter prints the failures last, where the output is kept.
-        run("node", "--test", "--test-reporter=dot", os.path.join(home, "console", file), env=env)
+        command = ["node", "--no-warnings", "--test-reporter=./reporter.js", file]
+        with checking(command, {**os.environ, **SERVER_ENV, **env}, os.path.join(home, "console")) as process:
+            process.wait()
 
     def admin_api():
         script = pages.blocks("operations/admin-api.md", "Call it directly")[0].text
@@ -174,9 +174,11 @@ def javascript_checks(npm, endpoint, tree, big, work):
     if "CYX_CONSOLE" in os.environ:
         check("the admin API with curl", admin_api)
     if shutil.which("chromium") and "CYX_CONSOLE" in os.environ:
-        for file in sorted(os.listdir(os.path.join(home, "console"))):
-            if file.endswith(".test.js"):
-                check(f"the console in Chromium: {file}", lambda: console(file))
+        check("console: shared.js reports its outcomes", lambda: console("shared.js"))
+        if LONG:
+            check("console: server.test.js reports its outcomes", lambda: console("server.test.js"))
+        else:
+            skip("console: server.test.js", "set CYX_LONG=1")
     else:
         skip("console", "Chromium or the console is unavailable")
 

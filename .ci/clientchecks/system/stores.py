@@ -5,13 +5,15 @@ import hashlib
 import http.client
 import json
 import os
+import random
 import threading
 import time
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 
 from clientchecks import conda
-from clientchecks.harness import CYXCLOUD, free_port, running
+from clientchecks.harness import CYXCLOUD, SERVER_ENV, free_port, running, short_lived, wait_until
+from clientchecks.routes import START_SECONDS_MAX, listens
 
 ROOT, SECRET = "rootuser", "rootsecret"
 WAIT_SECONDS_MAX = 180
@@ -19,6 +21,8 @@ PROPERTIES = (
     "ETag LastModified ContentType CacheControl ContentEncoding Metadata"
     " ObjectLockMode ObjectLockRetainUntilDate ObjectLockLegalHoldStatus"
 ).split()
+# Above the blocks that servers choose themselves, so that none takes the ports of a killed one.
+FIRST_PORTS = (port for port in random.sample(range(26_000, 32_000, 64), 90) if not listens(port))
 
 
 def eventually(attempt):
@@ -67,6 +71,10 @@ class Store(contextlib.ExitStack):
         self.directory = os.path.join(work, f"{kind}-{self.port}")
         os.makedirs(self.directory)
         self.s3 = self.client(ROOT, SECRET)
+        self.first_port, self.process = next(FIRST_PORTS), None
+        # The commands run one at a time, and start from a CDS archive that the first one writes.
+        self.command_env = short_lived("-XX:+AutoCreateSharedArchive", f"-XX:SharedArchiveFile={work}/commands.jsa")
+        self.command_env |= {"AWS_ACCESS_KEY_ID": ROOT, "AWS_SECRET_ACCESS_KEY": SECRET}
 
     def client(self, key, secret):
         from botocore.client import Config
@@ -83,10 +91,16 @@ class Store(contextlib.ExitStack):
         s3.meta.events.unregister("before-call.s3", add_expect_header)  # unreliable with these sources
         return s3
 
-    def start(self):
+    def launch(self):
+        """Begins a start, which `start` completes."""
         command, env = getattr(self, "_" + self.kind)()
-        log = self.enter_context(open(self.directory + ".log", "ab"))
-        self.process = self.enter_context(running(command, log, env))
+        self.log = self.enter_context(open(self.directory + ".log", "a+b"))
+        self.process = self.enter_context(running(command, self.log, env))
+
+    def start(self):
+        if not self.process:
+            self.launch()
+        wait_until(lambda: listens(self.port), self.process, self.log, START_SECONDS_MAX)
         eventually(self.s3.list_buckets)
 
     def admin(self, path, **body):
@@ -105,13 +119,15 @@ class Store(contextlib.ExitStack):
             return json.load(response)
 
     def kill(self):
-        self.process.kill()
-        self.process.wait()
+        if self.process:
+            self.process.kill()
+            self.process.wait()
+            self.process = None
 
     def _cyxcloud(self):
         env = {"CYXCLOUD_ROOT_ACCESS_KEY": ROOT, "CYXCLOUD_ROOT_SECRET_KEY": SECRET}
-        options = ["--address=127.0.0.1", f"--port={self.port}", self.directory]
-        return [CYXCLOUD, "server", *options], env
+        options = ["--address=127.0.0.1", f"--port={self.port}", f"--set=machine.port={self.first_port}", self.directory]
+        return [CYXCLOUD, "server", *options], env | SERVER_ENV
 
     def _minio(self):
         env = {"ROOT_USER": ROOT, "ROOT_PASSWORD": SECRET, "CI_CD": "on", "UPDATE": "off", "BROWSER": "off"}

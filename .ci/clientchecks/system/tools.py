@@ -4,10 +4,11 @@ import contextlib
 import os
 import shutil
 import subprocess
+import sys
 import tempfile
 
 from clientchecks.harness import CYXCLOUD, run, running, wait_until, write
-from clientchecks.testdata import PART_MIB
+from clientchecks.testdata import PAGE_KEYS, PART_MIB
 
 REGION = "us-east-1"
 MOUNT_SECONDS_MAX = 30
@@ -22,6 +23,25 @@ def find_aws():
     return None
 
 
+def find_boto3():
+    sys.path.append("/usr/lib/python3/dist-packages")  # location of Debian's boto3
+    try:
+        import boto3
+    except ImportError:
+        return None
+    return boto3
+
+
+def isolate(work):
+    """Prevents clients from reading the user's configuration."""
+    os.environ["AWS_DEFAULT_REGION"] = REGION
+    os.environ["AWS_CONFIG_FILE"] = os.path.join(work, "aws-config")
+    os.environ["AWS_SHARED_CREDENTIALS_FILE"] = os.path.join(work, "aws-credentials")
+    os.environ["AWS_EC2_METADATA_DISABLED"] = "true"
+    os.environ["NO_PROXY"] = os.environ["no_proxy"] = "*"
+    os.environ["LC_ALL"] = "C.UTF-8"
+
+
 def rclone_settings(endpoint, work):
     """Returns environment variables that define the rclone remote "cyx"."""
     env = {
@@ -33,6 +53,7 @@ def rclone_settings(endpoint, work):
         "RCLONE_CONFIG_CYX_ACCESS_KEY_ID": os.environ["AWS_ACCESS_KEY_ID"],
         "RCLONE_CONFIG_CYX_SECRET_ACCESS_KEY": os.environ["AWS_SECRET_ACCESS_KEY"],
         "RCLONE_CONFIG_CYX_CHUNK_SIZE": f"{PART_MIB}Mi",
+        "RCLONE_CONFIG_CYX_LIST_CHUNK": str(PAGE_KEYS),
         "RCLONE_CONFIG_CYX_FORCE_PATH_STYLE": "true",
     }
     write(env["RCLONE_CONFIG"], b"")

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
-import { test } from 'node:test';
-import { as, createBucket, createUser, eventually, read, root, s3 } from './harness.js';
+import {createHash} from 'node:crypto';
+import {test} from 'node:test';
+import {as, createBucket, createUser, eventually, read, root, s3} from './harness.js';
 
 const restoreFirst = 'Restore ' + createHash('md5').update('first').digest('hex');
 
 async function overwrite(Bucket, Key) {
-  await s3.putObject({ Bucket, Key, Body: 'first' });
-  await s3.putObject({ Bucket, Key, Body: 'second' });
+  await s3.putObject({Bucket, Key, Body: 'first'});
+  await s3.putObject({Bucket, Key, Body: 'second'});
 }
 
 async function clickRestoreFirst(tab, bucket, key) {
   await eventually(async () => {
-    await tab.open('history', { bucket, key }); // Events follow their commands.
+    await tab.open('history', {bucket, key}); // Events follow their commands.
     assert.ok(await tab.has(restoreFirst));
   });
   await tab.click(restoreFirst);
@@ -21,12 +21,12 @@ async function clickRestoreFirst(tab, bucket, key) {
 test('root compares moments and restores a deleted object', async () => {
   const Bucket = await createBucket('history');
   await overwrite(Bucket, 'note');
-  await s3.deleteObject({ Bucket, Key: 'note' });
-  await as(root, async (tab) => {
+  await s3.deleteObject({Bucket, Key: 'note'});
+  await as(root, async tab => {
     await clickRestoreFirst(tab, Bucket, 'note');
     await tab.see('Restored 1 key');
     assert.equal(await read(Bucket, 'note'), 'first');
-    await tab.open('history', { bucket: Bucket });
+    await tab.open('history', {bucket: Bucket});
     await tab.see('added');
     await tab.checkAccessibility('history');
   });
@@ -38,9 +38,15 @@ test('a user restores only the keys that it may write', async () => {
   await overwrite(Bucket, 'other');
   const arn = 'arn:aws:s3:::' + Bucket;
   const user = await createUser('history', [
-    { Effect: 'Allow', Action: ['s3:List*', 's3:Get*', 'cyx:*'], Resource: [arn, arn + '/*'] },
-    { Effect: 'Allow', Action: 's3:PutObject', Resource: arn + '/mine', Condition: { StringEquals: { 's3:x-amz-server-side-encryption': 'AES256' } } }]);
-  await as(user, async (tab) => {
+    {Effect: 'Allow', Action: ['s3:List*', 's3:Get*', 'cyx:*'], Resource: [arn, arn + '/*']},
+    {
+      Effect: 'Allow',
+      Action: 's3:PutObject',
+      Resource: arn + '/mine',
+      Condition: {StringEquals: {'s3:x-amz-server-side-encryption': 'AES256'}},
+    },
+  ]);
+  await as(user, async tab => {
     await clickRestoreFirst(tab, Bucket, 'mine');
     await tab.submit('Restore now');
     await tab.see('Restored 1 key');
@@ -51,25 +57,28 @@ test('a user restores only the keys that it may write', async () => {
   assert.equal(await read(Bucket, 'other'), 'second');
 });
 
-const keysOf = async (Bucket) => (await s3.listObjectsV2({ Bucket })).Contents.map((one) => one.Key);
+const keysOf = async Bucket => (await s3.listObjectsV2({Bucket})).Contents.map(one => one.Key);
 
 async function administratorOf(Bucket) {
   const arn = 'arn:aws:s3:::' + Bucket;
-  return createUser('alice', [{ Effect: 'Allow', Action: ['s3:*', 'cyx:*'], Resource: [arn, arn + '/*'] }]);
+  return createUser('alice', [{Effect: 'Allow', Action: ['s3:*', 'cyx:*'], Resource: [arn, arn + '/*']}]);
 }
 
-for (const [name, userOf] of [['root', () => root], ['a user', administratorOf]]) {
+for (const [name, userOf] of [
+  ['root', () => root],
+  ['a user', administratorOf],
+]) {
   test(`${name} finds a mistake on the timeline, and restores a prefix and then the bucket`, async () => {
     const Bucket = await createBucket('reports');
     const user = await userOf(Bucket);
     const keys = ['2026/q1.pdf', '2026/q2.pdf', '2026/q3.pdf', 'budget.xlsx', 'notes.txt'];
-    for (const Key of keys) await s3.putObject({ Bucket, Key, Body: Key.repeat(300) });
-    await as(user, async (tab) => {
-      await s3.deleteObjects({ Bucket, Delete: { Objects: keys.slice(0, 4).map((Key) => ({ Key })) } });
-      await s3.putObject({ Bucket, Key: 'notes.txt', Body: 'overwritten' });
-      await s3.putObject({ Bucket, Key: 'summary.txt', Body: 'new' });
+    for (const Key of keys) await s3.putObject({Bucket, Key, Body: Key.repeat(300)});
+    await as(user, async tab => {
+      await s3.deleteObjects({Bucket, Delete: {Objects: keys.slice(0, 4).map(Key => ({Key}))}});
+      await s3.putObject({Bucket, Key: 'notes.txt', Body: 'overwritten'});
+      await s3.putObject({Bucket, Key: 'summary.txt', Body: 'new'});
       await eventually(async () => {
-        await tab.open('history', { bucket: Bucket }); // Events follow their commands.
+        await tab.open('history', {bucket: Bucket}); // Events follow their commands.
         assert.ok(await tab.has('Compare', 'deleted 4 objects'));
       });
       assert.equal(await tab.has('Compare', 'another user'), user !== root);
@@ -82,14 +91,14 @@ for (const [name, userOf] of [['root', () => root], ['a user', administratorOf]]
       await tab.find('notes.txt', 'changed');
       if (user === root) await tab.checkAccessibility('history-diff');
 
-      const { x, y, width } = await (await tab.page.$('.u-over')).boundingBox();
+      const {x, y, width} = await (await tab.page.$('.u-over')).boundingBox();
       await tab.page.mouse.move(x + 2, y + 20);
       await tab.page.mouse.down();
-      await tab.page.mouse.move(x + width - 2, y + 20, { steps: 4 });
+      await tab.page.mouse.move(x + width - 2, y + 20, {steps: 4});
       await tab.page.mouse.up();
       await tab.find('notes.txt', 'added');
 
-      await tab.open('history', { bucket: Bucket, prefix: '2026/' });
+      await tab.open('history', {bucket: Bucket, prefix: '2026/'});
       await tab.click('Restore to before', 'deleted 3 objects');
       await tab.see('3 keys to change');
       assert.deepEqual(await keysOf(Bucket), ['notes.txt', 'summary.txt']);
@@ -97,7 +106,7 @@ for (const [name, userOf] of [['root', () => root], ['a user', administratorOf]]
       await tab.see('Restored 3 keys');
       assert.deepEqual(await keysOf(Bucket), [...keys.slice(0, 3), 'notes.txt', 'summary.txt']);
 
-      await tab.open('history', { bucket: Bucket });
+      await tab.open('history', {bucket: Bucket});
       await tab.fill('From', before);
       await tab.click('Restore to the From moment');
       await tab.submit('Restore now');
@@ -111,87 +120,94 @@ for (const [name, userOf] of [['root', () => root], ['a user', administratorOf]]
 
   test(`${name} restores a version of a deleted object with one click`, async () => {
     const Bucket = await createBucket('versions');
-    await s3.putBucketVersioning({ Bucket, VersioningConfiguration: { Status: 'Enabled' } });
-    const { VersionId } = await s3.putObject({ Bucket, Key: 'a b', Body: 'first', StorageClass: 'STANDARD_IA' });
-    await s3.deleteObject({ Bucket, Key: 'a b' });
-    await as(await userOf(Bucket), async (tab) => {
-      await tab.open('object', { bucket: Bucket, key: 'a b' });
+    await s3.putBucketVersioning({Bucket, VersioningConfiguration: {Status: 'Enabled'}});
+    const {VersionId} = await s3.putObject({Bucket, Key: 'a b', Body: 'first', StorageClass: 'STANDARD_IA'});
+    await s3.deleteObject({Bucket, Key: 'a b'});
+    await as(await userOf(Bucket), async tab => {
+      await tab.open('object', {bucket: Bucket, key: 'a b'});
       await tab.click('Restore version ' + VersionId);
       await tab.see('Restored the version');
     });
     assert.equal(await read(Bucket, 'a b'), 'first');
-    assert.equal((await s3.headObject({ Bucket, Key: 'a b' })).StorageClass, 'STANDARD_IA');
+    assert.equal((await s3.headObject({Bucket, Key: 'a b'})).StorageClass, 'STANDARD_IA');
   });
 }
 
-test('root erases a key, which a user without the action cannot', async () => {
+test('root purges a key, which a user without the action cannot', async () => {
   const Bucket = await createBucket('people');
   await overwrite(Bucket, 'passport');
-  await as(await administratorOf(Bucket), async (tab) => {
-    await tab.open('history', { bucket: Bucket, key: 'passport' });
-    assert.equal(await tab.has('Erase'), false);
+  await as(await administratorOf(Bucket), async tab => {
+    await tab.open('history', {bucket: Bucket, key: 'passport'});
+    assert.equal(await tab.has('Purge'), false);
   });
-  await as(root, async (tab) => {
-    await tab.open('history', { bucket: Bucket, key: 'passport' });
-    await tab.click('Erase');
+  await as(root, async tab => {
+    await tab.open('history', {bucket: Bucket, key: 'passport'});
+    await tab.click('Purge');
     await tab.fill('Reason', 'case 92');
-    await tab.fill('Type erase to confirm', 'erase');
-    await tab.submit('Erase');
-    await assert.rejects(read(Bucket, 'passport'), { name: 'NoSuchKey' });
-    await tab.open('erasures');
+    await tab.fill('Type purge to confirm', 'purge');
+    await tab.submit('Purge');
+    await assert.rejects(read(Bucket, 'passport'), {name: 'NoSuchKey'});
+    await tab.open('purges');
     await tab.see(`${Bucket}/passport`);
     await tab.see('case 92 (root)');
-    await tab.checkAccessibility('erasures');
+    await tab.checkAccessibility('purges');
   });
 });
 
-test('root takes, compares, restores, forks, locks and schedules snapshots', () => as(root, async (tab) => {
-  const Bucket = await createBucket('tables');
-  await s3.putObject({ Bucket, Key: 'orders.csv', Body: 'first' });
-  const use = async (control, values, action) => {
-    await tab.open('snapshots', { bucket: Bucket });
-    await tab.click(control);
-    for (const [label, value] of Object.entries(values)) await tab.fill(label, value);
-    await tab.submit(action);
-  };
-  for (const Name of ['monday', 'spare']) await use('Take a snapshot', { Name }, 'Create');
-  await s3.putObject({ Bucket, Key: 'orders.csv', Body: 'second' });
-  await use('Delete spare', {}, 'Delete');
-  await assert.rejects(read(`${Bucket}--at--spare`, 'orders.csv'), { name: 'NoSuchBucket' });
-  await use('Fork monday', { 'New bucket': `${Bucket}-test` }, 'Create');
-  assert.equal(await read(`${Bucket}-test`, 'orders.csv'), 'first');
-  await use('Lock monday', { Days: '1' }, 'Lock');
-  await use('Set a schedule', {}, 'Save');
-  await tab.see('Every 24 hours, keeping 30');
-  assert.equal(await tab.has('Delete monday'), false);
-  await tab.checkAccessibility('snapshots');
-  await tab.click('Changes monday');
-  await tab.see('orders.csv');
-  await tab.submit('Close');
-  await use('Restore monday', {}, 'Restore now');
-  await tab.see('finished. 1 key compared, 1 changed');
-  assert.equal(await read(Bucket, 'orders.csv'), 'first');
-  await tab.open('objects', { bucket: `${Bucket}--at--monday` });
-  await tab.see('orders.csv');
-}));
+test('root takes, compares, restores, forks, locks and schedules snapshots', () =>
+  as(root, async tab => {
+    const Bucket = await createBucket('tables');
+    await s3.putObject({Bucket, Key: 'orders.csv', Body: 'first'});
+    const use = async (control, values, action) => {
+      await tab.open('snapshots', {bucket: Bucket});
+      await tab.click(control);
+      for (const [label, value] of Object.entries(values)) await tab.fill(label, value);
+      await tab.submit(action);
+    };
+    for (const Name of ['monday', 'spare']) await use('Take a snapshot', {Name}, 'Create');
+    await s3.putObject({Bucket, Key: 'orders.csv', Body: 'second'});
+    await use('Delete spare', {}, 'Delete');
+    await assert.rejects(read(`${Bucket}--at--spare`, 'orders.csv'), {name: 'NoSuchBucket'});
+    await use('Fork monday', {'New bucket': `${Bucket}-test`}, 'Create');
+    assert.equal(await read(`${Bucket}-test`, 'orders.csv'), 'first');
+    await use('Lock monday', {Days: '1'}, 'Lock');
+    await use('Set a schedule', {}, 'Save');
+    await tab.see('Every 24 hours, keeping 30');
+    assert.equal(await tab.has('Delete monday'), false);
+    await tab.checkAccessibility('snapshots');
+    await tab.click('Changes monday');
+    await tab.see('orders.csv');
+    await tab.submit('Close');
+    await use('Restore monday', {}, 'Restore now');
+    await tab.see('Restored 1 key');
+    assert.equal(await read(Bucket, 'orders.csv'), 'first');
+    await tab.open('objects', {bucket: `${Bucket}--at--monday`});
+    await tab.see('orders.csv');
+  }));
 
-test('root replicates a bucket, pauses it and removes its target', () => as(root, async (tab) => {
-  const [Bucket, copy] = [await createBucket('primary'), await createBucket('standby')];
-  for (const name of [Bucket, copy]) await s3.putBucketVersioning({ Bucket: name, VersioningConfiguration: { Status: 'Enabled' } });
-  await overwrite(Bucket, 'key');
-  await tab.open('replication');
-  await tab.click('Add a target');
-  const values = {
-    Bucket, 'Target bucket': copy, 'Target endpoint': process.env.AWS_ENDPOINT_URL, 'Target access key': root.accessKeyId, 'Target secret key': root.secretAccessKey,
-  };
-  for (const [label, value] of Object.entries(values)) await tab.fill(label, value);
-  await tab.submit('Replicate');
-  await tab.see('up to date');
-  assert.equal(await read(copy, 'key'), 'second');
-  await tab.checkAccessibility('replication');
-  await tab.click(`Pause ${Bucket}`);
-  await tab.see('paused');
-  await tab.click(`Remove ${Bucket}`);
-  await tab.submit('Remove');
-  await assert.rejects(s3.getBucketReplication({ Bucket }), { name: 'ReplicationConfigurationNotFoundError' });
-}));
+test('root replicates a bucket, pauses it and removes its target', () =>
+  as(root, async tab => {
+    const [Bucket, copy] = [await createBucket('primary'), await createBucket('standby')];
+    for (const name of [Bucket, copy])
+      await s3.putBucketVersioning({Bucket: name, VersioningConfiguration: {Status: 'Enabled'}});
+    await overwrite(Bucket, 'key');
+    await tab.open('jobs');
+    await tab.click('Replicate a bucket');
+    const values = {
+      Bucket,
+      'Target bucket': copy,
+      'Target endpoint': process.env.AWS_ENDPOINT_URL,
+      'Target access key': root.accessKeyId,
+      'Target secret key': root.secretAccessKey,
+    };
+    for (const [label, value] of Object.entries(values)) await tab.fill(label, value);
+    await tab.submit('Replicate');
+    await tab.see('up to date');
+    assert.equal(await read(copy, 'key'), 'second');
+    await tab.checkAccessibility('replication');
+    await tab.click(`Pause replication/${Bucket}`);
+    await tab.see('paused');
+    await tab.click(`Remove replication/${Bucket}`);
+    await tab.submit('Remove');
+    await assert.rejects(s3.getBucketReplication({Bucket}), {name: 'ReplicationConfigurationNotFoundError'});
+  }));

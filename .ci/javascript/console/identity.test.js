@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { as, createBucket, createUser, eventually, iam, root, s3, s3As, unique } from './harness.js';
+import {test} from 'node:test';
+import {as, createBucket, createUser, eventually, iam, root, s3, s3As, unique} from './harness.js';
 
 async function copyKey(tab) {
   await tab.see('Copy the secret now');
-  const key = { accessKeyId: await tab.value('Access key'), secretAccessKey: await tab.value('Secret key') };
+  const key = {accessKeyId: await tab.value('Access key'), secretAccessKey: await tab.value('Secret key')};
   await tab.click('Close');
   return key;
 }
 
 test('root creates a user, and changes its policies', async () => {
   const Bucket = await createBucket('identity');
-  await s3.putObject({ Bucket, Key: 'k', Body: 'text' });
+  await s3.putObject({Bucket, Key: 'k', Body: 'text'});
   const name = unique('reader');
-  await as(root, async (tab) => {
+  await as(root, async tab => {
     await tab.open('users');
     await tab.click('Create user');
     await tab.fill('User name', name);
@@ -21,8 +21,8 @@ test('root creates a user, and changes its policies', async () => {
     await tab.fill('Limit to bucket', Bucket);
     await tab.submit('Create');
     const client = s3As(await copyKey(tab));
-    await eventually(() => client.headObject({ Bucket, Key: 'k' }));
-    await assert.rejects(client.deleteObject({ Bucket, Key: 'k' }), { name: 'AccessDenied' });
+    await eventually(() => client.headObject({Bucket, Key: 'k'}));
+    await assert.rejects(client.deleteObject({Bucket, Key: 'k'}), {name: 'AccessDenied'});
     await tab.fill('Bucket', Bucket);
     await tab.click('Check access');
     await tab.see('Allowed. A policy of the user');
@@ -37,17 +37,17 @@ test('root creates a user, and changes its policies', async () => {
     assert.equal(await tab.page.$('.CodeMirror :focus'), null);
     await tab.checkAccessibility('policy-editor');
     await tab.submit('Save');
-    assert.deepEqual((await iam.listUserPolicies({ UserName: name })).PolicyNames, ['no-buckets']);
+    assert.deepEqual((await iam.listUserPolicies({UserName: name})).PolicyNames, ['no-buckets']);
 
     await tab.click('Detach');
     await tab.submit('Detach');
-    await eventually(() => assert.rejects(client.listObjectsV2({ Bucket }), { name: 'AccessDenied' }));
+    await eventually(() => assert.rejects(client.listObjectsV2({Bucket}), {name: 'AccessDenied'}));
   });
 });
 
 test('a group grants its policies to its members', async () => {
   const [Bucket, member] = await Promise.all([createBucket('shared'), createUser('member')]);
-  await as(root, async (tab) => {
+  await as(root, async tab => {
     await tab.open('policies');
     await tab.see('read-write');
     await tab.open('groups');
@@ -61,12 +61,12 @@ test('a group grants its policies to its members', async () => {
     await tab.click('Add member');
     await tab.fill('User name', member.name);
     await tab.submit('Add');
-    await eventually(() => s3As(member).putObject({ Bucket, Key: 'k', Body: 'text' }));
+    await eventually(() => s3As(member).putObject({Bucket, Key: 'k', Body: 'text'}));
   });
 });
 
 test('a restricted user manages only its own keys', async () => {
-  await as(await createUser('own'), async (tab) => {
+  await as(await createUser('own'), async tab => {
     await tab.open('users');
     await tab.see('No access');
     await tab.open('keys');
@@ -75,6 +75,6 @@ test('a restricted user manages only its own keys', async () => {
     await eventually(() => s3As(key).listBuckets({}));
     await tab.click('Delete', key.accessKeyId);
     await tab.submit('Delete');
-    await eventually(() => assert.rejects(s3As(key).listBuckets({}), { name: 'InvalidAccessKeyId' }));
+    await eventually(() => assert.rejects(s3As(key).listBuckets({}), {name: 'InvalidAccessKeyId'}));
   });
 });

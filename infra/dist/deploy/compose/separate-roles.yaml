@@ -1,5 +1,5 @@
-# 3 brokers, 3 metadata instances, 14 storage nodes in 4 datacenters, 2 gateways, repair and a
-# console, one per container. Run `export COMPOSE_FILE=separate-roles.yaml` and
+# 3 brokers, 3 metadata instances, 14 disks in 4 datacenters, 2 gateways, repair, a worker
+# and a console, one per container. Run `export COMPOSE_FILE=separate-roles.yaml` and
 # `docker compose up -d`. S3 is then at http://127.0.0.1:9000, and
 # `docker compose exec gateway-1 cat /etc/cyxcloud/credentials` prints the key pair.
 # `docker compose run --rm topics status` runs a command as the operator.
@@ -7,7 +7,7 @@
 # `docker compose --profile observe up -d` adds third-party images: PostgreSQL with a projection of the
 # event log, Prometheus, and Grafana with the dashboards at http://127.0.0.1:3000. The `registry`
 # profile adds an Apicurio Registry; set CYXCLOUD_SCHEMA_REGISTRY_URL=http://registry:8080 to use it.
-# The `relay` profile adds a relay and a node that is reachable only through that relay.
+# The `relay` profile adds a relay and a disk that is reachable only through that relay.
 #
 # All containers share one secrets volume, which is suitable only for a single private machine. On
 # several machines, give each process only its own files, as listed by `cyxcloud init`.
@@ -21,15 +21,15 @@ x-cyxcloud: &cyxcloud
 # CYXCLOUD_JAVA_OPTS=-XX:TieredStopAtLevel=1 starts the 25 processes faster on a small machine, but lowers throughput
 x-environment: &environment
   CYXCLOUD_JAVA_OPTS: ${CYXCLOUD_JAVA_OPTS:-}
-  CYXCLOUD_CLUSTER_NODES_MIN: 14 # otherwise the first objects get the scheme of a smaller cluster
+  CYXCLOUD_CLUSTER_DISKS_MIN: 14 # otherwise the first objects get the scheme of a smaller cluster
   CYXCLOUD_KAFKA_BOOTSTRAP_SERVERS: broker-1:9092,broker-2:9092,broker-3:9092
   CYXCLOUD_KAFKA_WAIT_MAX: 10m
   CYXCLOUD_SCHEMA_REGISTRY_URL: ${CYXCLOUD_SCHEMA_REGISTRY_URL:-}
-  CYXCLOUD_PLACEMENT_QUERY: placement-1:7001,placement-2:7001,placement-3:7001
+  CYXCLOUD_METADATA_QUERY: metadata-1:7001,metadata-2:7001,metadata-3:7001
 
 x-broker: &broker
   <<: *cyxcloud
-  command: broker
+  command: role broker
   restart: unless-stopped
   depends_on:
     secrets: {condition: service_completed_successfully}
@@ -60,29 +60,30 @@ services:
       - broker:broker-1
       - broker:broker-2
       - broker:broker-3
+      - worker:worker
       - console:console
       - projection:projection
       - repair:repair
-      - placement:placement-1
-      - placement:placement-2
-      - placement:placement-3
+      - metadata:metadata-1
+      - metadata:metadata-2
+      - metadata:metadata-3
       - gateway:gateway-1
       - gateway:gateway-2
-      - node:node-1
-      - node:node-2
-      - node:node-3
-      - node:node-4
-      - node:node-5
-      - node:node-6
-      - node:node-7
-      - node:node-8
-      - node:node-9
-      - node:node-10
-      - node:node-11
-      - node:node-12
-      - node:node-13
-      - node:node-14
-      - node:node-15
+      - disk:disk-1
+      - disk:disk-2
+      - disk:disk-3
+      - disk:disk-4
+      - disk:disk-5
+      - disk:disk-6
+      - disk:disk-7
+      - disk:disk-8
+      - disk:disk-9
+      - disk:disk-10
+      - disk:disk-11
+      - disk:disk-12
+      - disk:disk-13
+      - disk:disk-14
+      - disk:disk-15
       - relay:relay
 
   topics:
@@ -110,145 +111,153 @@ services:
     hostname: broker-3
     environment: {<<: *voters, CYXCLOUD_BROKER_ID: 3}
 
-  placement-1:
+  metadata-1:
     <<: *role
-    hostname: placement-1
-    command: placement
+    hostname: metadata-1
+    command: role metadata
 
-  placement-2:
+  metadata-2:
     <<: *role
-    hostname: placement-2
-    command: placement
+    hostname: metadata-2
+    command: role metadata
 
-  placement-3:
+  metadata-3:
     <<: *role
-    hostname: placement-3
-    command: placement
+    hostname: metadata-3
+    command: role metadata
 
-  node-1:
+  disk-1:
     <<: *role
-    hostname: node-1
-    command: node
-    environment: {<<: *environment, CYXCLOUD_NODE_DATACENTER: dc1, CYXCLOUD_NODE_RACK: r1}
+    hostname: disk-1
+    command: role disk
+    environment: {<<: *environment, CYXCLOUD_MACHINE_DATACENTER: dc1, CYXCLOUD_MACHINE_RACK: r1}
 
-  node-2:
+  disk-2:
     <<: *role
-    hostname: node-2
-    command: node
-    environment: {<<: *environment, CYXCLOUD_NODE_DATACENTER: dc1, CYXCLOUD_NODE_RACK: r2}
+    hostname: disk-2
+    command: role disk
+    environment: {<<: *environment, CYXCLOUD_MACHINE_DATACENTER: dc1, CYXCLOUD_MACHINE_RACK: r2}
 
-  node-3:
+  disk-3:
     <<: *role
-    hostname: node-3
-    command: node
-    environment: {<<: *environment, CYXCLOUD_NODE_DATACENTER: dc1, CYXCLOUD_NODE_RACK: r1}
+    hostname: disk-3
+    command: role disk
+    environment: {<<: *environment, CYXCLOUD_MACHINE_DATACENTER: dc1, CYXCLOUD_MACHINE_RACK: r1}
 
-  node-4:
+  disk-4:
     <<: *role
-    hostname: node-4
-    command: node
-    environment: {<<: *environment, CYXCLOUD_NODE_DATACENTER: dc1, CYXCLOUD_NODE_RACK: r2}
+    hostname: disk-4
+    command: role disk
+    environment: {<<: *environment, CYXCLOUD_MACHINE_DATACENTER: dc1, CYXCLOUD_MACHINE_RACK: r2}
 
-  node-5:
+  disk-5:
     <<: *role
-    hostname: node-5
-    command: node
-    environment: {<<: *environment, CYXCLOUD_NODE_DATACENTER: dc2, CYXCLOUD_NODE_RACK: r1}
+    hostname: disk-5
+    command: role disk
+    environment: {<<: *environment, CYXCLOUD_MACHINE_DATACENTER: dc2, CYXCLOUD_MACHINE_RACK: r1}
 
-  node-6:
+  disk-6:
     <<: *role
-    hostname: node-6
-    command: node
-    environment: {<<: *environment, CYXCLOUD_NODE_DATACENTER: dc2, CYXCLOUD_NODE_RACK: r2}
+    hostname: disk-6
+    command: role disk
+    environment: {<<: *environment, CYXCLOUD_MACHINE_DATACENTER: dc2, CYXCLOUD_MACHINE_RACK: r2}
 
-  node-7:
+  disk-7:
     <<: *role
-    hostname: node-7
-    command: node
-    environment: {<<: *environment, CYXCLOUD_NODE_DATACENTER: dc2, CYXCLOUD_NODE_RACK: r1}
+    hostname: disk-7
+    command: role disk
+    environment: {<<: *environment, CYXCLOUD_MACHINE_DATACENTER: dc2, CYXCLOUD_MACHINE_RACK: r1}
 
-  node-8:
+  disk-8:
     <<: *role
-    hostname: node-8
-    command: node
-    environment: {<<: *environment, CYXCLOUD_NODE_DATACENTER: dc2, CYXCLOUD_NODE_RACK: r2}
+    hostname: disk-8
+    command: role disk
+    environment: {<<: *environment, CYXCLOUD_MACHINE_DATACENTER: dc2, CYXCLOUD_MACHINE_RACK: r2}
 
-  node-9:
+  disk-9:
     <<: *role
-    hostname: node-9
-    command: node
-    environment: {<<: *environment, CYXCLOUD_NODE_DATACENTER: dc3, CYXCLOUD_NODE_RACK: r1}
+    hostname: disk-9
+    command: role disk
+    environment: {<<: *environment, CYXCLOUD_MACHINE_DATACENTER: dc3, CYXCLOUD_MACHINE_RACK: r1}
 
-  node-10:
+  disk-10:
     <<: *role
-    hostname: node-10
-    command: node
-    environment: {<<: *environment, CYXCLOUD_NODE_DATACENTER: dc3, CYXCLOUD_NODE_RACK: r2}
+    hostname: disk-10
+    command: role disk
+    environment: {<<: *environment, CYXCLOUD_MACHINE_DATACENTER: dc3, CYXCLOUD_MACHINE_RACK: r2}
 
-  node-11:
+  disk-11:
     <<: *role
-    hostname: node-11
-    command: node
-    environment: {<<: *environment, CYXCLOUD_NODE_DATACENTER: dc3, CYXCLOUD_NODE_RACK: r1}
+    hostname: disk-11
+    command: role disk
+    environment: {<<: *environment, CYXCLOUD_MACHINE_DATACENTER: dc3, CYXCLOUD_MACHINE_RACK: r1}
 
-  node-12:
+  disk-12:
     <<: *role
-    hostname: node-12
-    command: node
-    environment: {<<: *environment, CYXCLOUD_NODE_DATACENTER: dc4, CYXCLOUD_NODE_RACK: r1}
+    hostname: disk-12
+    command: role disk
+    environment: {<<: *environment, CYXCLOUD_MACHINE_DATACENTER: dc4, CYXCLOUD_MACHINE_RACK: r1}
 
-  node-13:
+  disk-13:
     <<: *role
-    hostname: node-13
-    command: node
-    environment: {<<: *environment, CYXCLOUD_NODE_DATACENTER: dc4, CYXCLOUD_NODE_RACK: r2}
+    hostname: disk-13
+    command: role disk
+    environment: {<<: *environment, CYXCLOUD_MACHINE_DATACENTER: dc4, CYXCLOUD_MACHINE_RACK: r2}
 
-  node-14:
+  disk-14:
     <<: *role
-    hostname: node-14
-    command: node
-    environment: {<<: *environment, CYXCLOUD_NODE_DATACENTER: dc4, CYXCLOUD_NODE_RACK: r1}
+    hostname: disk-14
+    command: role disk
+    environment: {<<: *environment, CYXCLOUD_MACHINE_DATACENTER: dc4, CYXCLOUD_MACHINE_RACK: r1}
 
   relay:
     <<: *role
     hostname: relay
-    command: relay
+    command: role relay
     profiles: [relay]
     depends_on:
       secrets: {condition: service_completed_successfully}
 
-  node-15:
+  disk-15:
     <<: *role
-    hostname: node-15
-    command: node
+    hostname: disk-15
+    command: role disk
     profiles: [relay]
     environment:
       <<: *environment
-      CYXCLOUD_NODE_DATACENTER: dc3
-      CYXCLOUD_NODE_RACK: r2
-      CYXCLOUD_NODE_RELAYS: relay:7201
+      CYXCLOUD_MACHINE_DATACENTER: dc3
+      CYXCLOUD_MACHINE_RACK: r2
+      CYXCLOUD_DISK_RELAYS: relay:7201
 
   repair:
     <<: *role
     hostname: repair
-    command: repair
+    command: role repair
 
   gateway-1:
     <<: *role
     hostname: gateway-1
-    command: gateway
+    command: role gateway
     ports: ["127.0.0.1:${CYXCLOUD_PORT:-9000}:9000"]
 
   gateway-2:
     <<: *role
     hostname: gateway-2
-    command: gateway
+    command: role gateway
     ports: ["127.0.0.1:${CYXCLOUD_PORT_2:-9010}:9000"]
+
+  worker:
+    <<: *role
+    hostname: worker
+    command: role worker
+    environment:
+      <<: *environment
+      CYXCLOUD_CONSOLE_GATEWAY: http://gateway-2:9000
 
   console:
     <<: *role
     hostname: console
-    command: console
+    command: role console
     environment:
       <<: *environment
       CYXCLOUD_CONSOLE_GATEWAY: http://gateway-1:9000
@@ -258,7 +267,7 @@ services:
   projection:
     <<: *role
     hostname: projection
-    command: projection
+    command: role projection
     profiles: [observe]
     environment:
       <<: *environment

@@ -1,5 +1,5 @@
 # Defaults. Override them with `helm install --set` or a values file. Any setting listed by
-# `cyxcloud config explain` can be passed to all processes through `environment`.
+# `cyxcloud config` can be passed to all processes through `environment`.
 image:
   repository: cyxcloud
   tag: "" # the chart's appVersion
@@ -20,14 +20,14 @@ broker:
   storage: 50Gi
   resources: {requests: {cpu: 500m, memory: 1Gi}, limits: {memory: 1Gi}}
 
-placement:
+metadata:
   replicas: 3
   storage: 20Gi
   resources: {requests: {cpu: 500m, memory: 1536Mi}, limits: {memory: 1536Mi}}
 
-node:
-  # A chunk's shards are spread across these datacenters. Setting a zone pins the datacenter's nodes
-  # to that zone. Each node uses its host machine as its rack.
+disk:
+  # A chunk's shards are spread across these datacenters. Setting a zone pins the datacenter's disks
+  # to that zone. Each disk uses its machine as its rack.
   datacenters:
     - {name: dc1, replicas: 4, zone: ""}
     - {name: dc2, replicas: 4, zone: ""}
@@ -46,12 +46,16 @@ gateway:
   resources: {requests: {cpu: 500m, memory: 1536Mi}, limits: {memory: 1536Mi}}
   service: {type: ClusterIP, port: 9000, annotations: {}}
 
+worker:
+  replicas: 1
+  resources: {requests: {cpu: 100m, memory: 1536Mi}, limits: {memory: 1536Mi}}
+
 console:
   replicas: 1
   resources: {requests: {cpu: 100m, memory: 1536Mi}, limits: {memory: 1536Mi}}
 
-# Relays give access to external nodes that cannot accept connections, for example behind NAT. Each
-# relay has its own address. Those nodes and the gateways must use the same name for it (node.relays).
+# Relays give access to external disks that cannot accept connections, for example behind NAT. Each
+# relay has its own address. Those disks and the gateways must use the same name for it (disk.relays).
 relay:
   replicas: 0
   resources: {requests: {cpu: 100m, memory: 768Mi}, limits: {memory: 768Mi}}

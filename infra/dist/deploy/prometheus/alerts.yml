@@ -10,8 +10,8 @@ groups:
         annotations:
           summary: "{{ $value }} chunks of class {{ $labels.class }} cannot be read"
           runbook: >-
-            More nodes are unavailable than the storage class tolerates. Find them with `./cyxcloud node list` and bring
-            them back with their disks; their shards become available immediately. Do not remove nodes or wipe disks.
+            More disks are unavailable than the storage class tolerates. Find them with `./cyxcloud machine disks` and bring
+            them back; their shards become available immediately. Do not remove or wipe disks.
             `./cyxcloud verify` lists the data that remains unreadable.
       - alert: CyxCloudDataAtRisk
         expr: sum by (class) (cyxcloud_cluster_chunks{state="critical"}) > 0
@@ -21,7 +21,7 @@ groups:
           summary: "{{ $value }} chunks of class {{ $labels.class }} cannot tolerate another shard loss"
           runbook: >-
             These chunks have the highest repair priority. Check progress with `./cyxcloud status`. If no repair is
-            running, no node can accept the shards. Restore failed nodes or add nodes.
+            running, no disk can accept the shards. Restore failed disks or add disks.
       - alert: CyxCloudRedundancyReduced
         expr: sum by (class) (cyxcloud_cluster_chunks{state=~"degraded|critical"}) > 0
         for: 1h
@@ -29,9 +29,9 @@ groups:
         annotations:
           summary: "{{ $value }} chunks of class {{ $labels.class }} have been missing shards for an hour"
           runbook: >-
-            If a failed node does not return within repair.grace, its shards are rebuilt on other nodes. After an hour,
+            If a failed disk does not return within repair.grace, its shards are rebuilt on other disks. After an hour,
             either the backlog is large (the count is falling and CyxCloudRepairFails is not firing) or there is no spare
-            node. A cluster needs one more node than its widest storage class has shards.
+            disk. A cluster needs one more disk than its widest storage class has shards.
       - alert: CyxCloudUnavailable
         expr: max(cyxcloud_cluster_state) == 2
         for: 2m
@@ -40,7 +40,7 @@ groups:
           summary: "Data cannot be read or written, or availability is unknown"
           runbook: >-
             `./cyxcloud status` lists the causes, most severe first. If the command fails, check the brokers and then
-            placement. /readyz on each process's metrics port reports why the process is not ready.
+            metadata. /readyz on each process's metrics port reports why the process is not ready.
       - alert: CyxCloudNeedsOperator
         expr: max by (kind) (cyxcloud_cluster_alerts) > 0
         for: 1m
@@ -57,7 +57,7 @@ groups:
           summary: "The event log is not being backed up or checkpointed"
           runbook: >-
             `./cyxcloud log status` shows the failure. Until it ends, the log grows, and losing all brokers loses the
-            changes since the recovery point. The usual causes are too few nodes and a missing key file.
+            changes since the recovery point. The usual causes are too few disks and a missing key file.
       - alert: CyxCloudLogTooLarge
         expr: max(cyxcloud_log_bytes / cyxcloud_log_bytes_max) > 1.5
         for: 30m
@@ -84,7 +84,7 @@ groups:
         annotations:
           summary: "{{ $labels.role }} at {{ $labels.instance }} is not responding"
           runbook: >-
-            Check the process and its log. One unavailable node, gateway or metadata instance causes no data loss.
+            Check the process and its log. One unavailable disk, gateway or metadata instance causes no data loss.
             A separate alert fires if data is affected.
       - alert: CyxCloudMetadataBehind
         expr: max by (instance, table) (cyxcloud_metadata_lag_records) > 10000
@@ -129,33 +129,33 @@ groups:
           summary: "{{ $labels.instance }} spends {{ $value | humanizePercentage }} of its time on garbage collection"
           runbook: >-
             The heap is too small for the load: raise -Xmx through CYXCLOUD_JAVA_OPTS, or lower ingest.bytesInFlightMax.
-  - name: cyxcloud-nodes
+  - name: cyxcloud-disks
     rules:
       - alert: CyxCloudDiskNotSound
-        expr: cyxcloud_node_disk_state > 0
+        expr: cyxcloud_disk_state > 0
         for: 1m
         labels: {severity: ticket}
         annotations:
-          summary: "Node {{ $labels.node }} has a disk that is full or broken"
+          summary: "Disk {{ $labels.disk }} is full or broken"
           runbook: >-
-            `./cyxcloud node show {{ $labels.node }}` shows the cause. If the disk is full, add capacity or nodes. If it
-            is broken, replace it with an empty disk and restart the node. Its shards are rebuilt automatically.
-      - alert: CyxCloudNodeFull
-        expr: cyxcloud_node_used_bytes / cyxcloud_node_capacity_bytes > 0.9
+            `./cyxcloud machine disks {{ $labels.disk }}` shows the cause. If the disk is full, add capacity. If it
+            is broken, replace it with an empty disk (restart a separate role). Its shards are rebuilt automatically.
+      - alert: CyxCloudDiskFull
+        expr: cyxcloud_disk_used_bytes / cyxcloud_disk_capacity_bytes > 0.9
         for: 30m
         labels: {severity: ticket}
         annotations:
-          summary: "Node {{ $labels.node }} is {{ $value | humanizePercentage }} full"
+          summary: "Disk {{ $labels.disk }} is {{ $value | humanizePercentage }} full"
           runbook: >-
-            `./cyxcloud rebalance status` shows whether the other nodes are equally full. If so, add nodes. Otherwise
+            `./cyxcloud rebalance` shows whether the other disks are equally full. If so, add disks. Otherwise
             rebalancing is in progress or paused.
       - alert: CyxCloudCorruptShards
-        expr: increase(cyxcloud_node_corrupt_shards_total[1d]) > 10
+        expr: increase(cyxcloud_disk_corrupt_shards_total[1d]) > 10
         labels: {severity: ticket}
         annotations:
-          summary: "Scrubbing found {{ $value }} corrupt shards on node {{ $labels.node }} in a day"
+          summary: "Scrubbing found {{ $value }} corrupt shards on disk {{ $labels.disk }} in a day"
           runbook: >-
-            The shards are rebuilt automatically. This many suggests a failing disk or bad memory. Drain and test the node.
+            The shards are rebuilt automatically. This many suggests a failing disk or bad memory. Drain and test the disk.
       - alert: CyxCloudRepairFails
         expr: sum by (task) (rate(cyxcloud_repair_shards_total{outcome="failed"}[15m])) > 0
         for: 30m
@@ -163,7 +163,7 @@ groups:
         annotations:
           summary: "Shards cannot be rebuilt or moved ({{ $labels.task }})"
           runbook: >-
-            `./cyxcloud events --topic repair-events` shows the causes (RepairFailed): nodes that are full, busy or
+            `./cyxcloud events --topic repair-events` shows the causes (RepairFailed): disks that are full, busy or
             unreachable from the repair process.
   - name: cyxcloud-s3
     rules:
@@ -176,7 +176,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of S3 requests fail"
           runbook: >-
-            cyxcloud_s3_errors_total shows the error codes. ServiceUnavailable means too few nodes or unresponsive metadata.
+            cyxcloud_s3_errors_total shows the error codes. ServiceUnavailable means too few disks or unresponsive metadata.
             SlowDown means overload. For InternalError, search the gateway's log for the request id.
       - alert: CyxCloudS3SlowDown
         expr: sum by (instance) (rate(cyxcloud_s3_errors_total{code="SlowDown"}[5m])) > 1
@@ -214,8 +214,8 @@ groups:
         annotations:
           summary: "The background packer on {{ $labels.instance }} keeps failing"
           runbook: >-
-            Until it succeeds, small objects exist only in the log, and erased objects remain in their packs. The
-            gateway's log gives the cause. Run `cyxcloud status` to check that enough nodes accept shards.
+            Until it succeeds, small objects exist only in the log, and purged objects remain in their packs. The
+            gateway's log gives the cause. Run `cyxcloud status` to check that enough disks accept shards.
       - alert: CyxCloudReplicationBehind
         expr: time() - max by (bucket) (cyxcloud_replication_recovery_point_seconds) > 900
         for: 1h
@@ -223,7 +223,7 @@ groups:
         annotations:
           summary: "The replica of {{ $labels.bucket }} is more than 15 minutes behind"
           runbook: >-
-            A failover would lose the writes since the recovery point. Run `cyxcloud replication status` for the
+            A failover would lose the writes since the recovery point. Run `cyxcloud job list` for the
             backlog and the latest failure. This is expected during the first copy of a large bucket.
       - alert: CyxCloudSnapshotScheduleFailing
         expr: cyxcloud_snapshot_schedules_failing > 0
@@ -232,5 +232,5 @@ groups:
         annotations:
           summary: "Scheduled snapshots are not being taken"
           runbook: >-
-            The console's log names the bucket and the cause. A bucket can have 500 snapshots and forks, and gets no
+            `cyxcloud job list` names the bucket and the cause. A bucket can have 500 snapshots and forks, and gets no
             snapshots while it reads through to the source of a migration.

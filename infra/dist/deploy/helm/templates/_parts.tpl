@@ -55,13 +55,13 @@ capabilities: {drop: [ALL]}
   value: {{ required "kafka.bootstrapServers is required when broker.replicas is 0" .Values.kafka.bootstrapServers }}
 {{- end }}
 - {name: CYXCLOUD_KAFKA_WAIT_MAX, value: 10m}
-- name: CYXCLOUD_PLACEMENT_QUERY
-  value: {{ include "cyxcloud.hosts" (list . "placement" 7001) }}
-{{- if not (hasKey .Values.environment "CYXCLOUD_CLUSTER_NODES_MIN") }}
-{{- /* The first objects must not get the scheme of a smaller cluster. RS(10,4) needs 14 nodes. */}}
-{{- $nodes := 0 }}
-{{- range .Values.node.datacenters }}{{ $nodes = add $nodes .replicas }}{{ end }}
-- {name: CYXCLOUD_CLUSTER_NODES_MIN, value: {{ max 1 (min 14 $nodes) | quote }}}
+- name: CYXCLOUD_METADATA_QUERY
+  value: {{ include "cyxcloud.hosts" (list . "metadata" 7001) }}
+{{- if not (hasKey .Values.environment "CYXCLOUD_CLUSTER_DISKS_MIN") }}
+{{- /* The first objects must not get the scheme of a smaller cluster. RS(10,4) needs 14 disks. */}}
+{{- $disks := 0 }}
+{{- range .Values.disk.datacenters }}{{ $disks = add $disks .replicas }}{{ end }}
+- {name: CYXCLOUD_CLUSTER_DISKS_MIN, value: {{ max 1 (min 14 $disks) | quote }}}
 {{- end }}
 {{- range $name, $value := .Values.environment }}
 - {name: {{ $name }}, value: {{ $value | quote }}}

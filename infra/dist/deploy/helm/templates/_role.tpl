@@ -2,7 +2,7 @@
 Renders a role's StatefulSet. Each pod has a stable name and its own certificate.
 Takes a dictionary:
   root       the chart's root context
-  role       broker, placement, node, repair, gateway, console or relay
+  role       broker, metadata, disk, repair, gateway, worker, console or relay
   set        name of the set, when the role has several
   values     replicas, resources and, for stateful roles, storage
   port       listening port; omit if the role does not listen
@@ -45,7 +45,7 @@ spec:
           whenUnsatisfiable: {{ $root.Values.spread }}
           labelSelector:
             matchLabels: {{- include "cyxcloud.selector" . | nindent 14 }}
-        {{- if ne .role "node" }}
+        {{- if ne .role "disk" }}
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
@@ -69,23 +69,23 @@ spec:
         - name: {{ .role }}
           image: {{ include "cyxcloud.image" $root }}
           imagePullPolicy: {{ $root.Values.image.pullPolicy }}
-          args: [{{ .role }}]
+          args: [role, {{ .role }}]
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             {{- include "cyxcloud.environment" $root | nindent 12 }}
             {{- range .env }}
             - {name: {{ first . }}, value: {{ last . | quote }}}
             {{- end }}
-            {{- if has .role (list "broker" "placement" "node") }}
-            - name: CYXCLOUD_{{ upper .role }}_HOST
+            {{- if has .role (list "broker" "metadata" "disk") }}
+            - name: CYXCLOUD_MACHINE_ADDRESS
               value: {{ include "cyxcloud.host" (list $root .role "$(POD)") }}
             {{- end }}
             {{- if eq .role "broker" }}
             - name: CYXCLOUD_BROKER_ID
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}
             {{- end }}
-            {{- if has .role (list "broker" "placement" "node") }}
-            - name: CYXCLOUD_{{ upper .role }}_RACK
+            {{- if has .role (list "broker" "metadata" "disk") }}
+            - name: CYXCLOUD_MACHINE_RACK
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             {{- end }}
           ports:
@@ -97,7 +97,7 @@ spec:
             {{- else }}
             - {name: metrics, containerPort: 9600}
             {{- end }}
-            {{- if eq .role "node" }}
+            {{- if eq .role "disk" }}
             - {name: quic, containerPort: {{ .port }}, protocol: UDP}
             {{- end }}
           {{- if eq .role "broker" }}

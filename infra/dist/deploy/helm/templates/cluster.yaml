@@ -1,4 +1,4 @@
-{{- $roles := list "broker" "placement" "node" "repair" "gateway" "console" }}
+{{- $roles := list "broker" "metadata" "disk" "repair" "gateway" "worker" "console" }}
 {{- if .Values.relay.replicas }}
 {{- $roles = append $roles "relay" }}
 {{- end }}
@@ -11,11 +11,11 @@
 {{- $voters := include "cyxcloud.hosts" (list . "broker" 9093) }}
 {{- $broker := list (list "CYXCLOUD_BROKER_VOTERS" $voters) (list "CYXCLOUD_BROKER_CLUSTER_ID" $id) }}
 {{- include "cyxcloud.role" (dict "root" . "role" "broker" "values" .Values.broker "port" 9092 "env" $broker) }}
-{{- include "cyxcloud.role" (dict "root" . "role" "placement" "values" .Values.placement "port" 7001) }}
-{{- range .Values.node.datacenters }}
-{{- $values := merge (dict "replicas" .replicas) $.Values.node }}
-{{- $env := list (list "CYXCLOUD_NODE_DATACENTER" .name) }}
-{{- include "cyxcloud.role" (dict "root" $ "role" "node" "set" (printf "node-%s" .name) "values" $values "port" 7101 "env" $env "zone" .zone) }}
+{{- include "cyxcloud.role" (dict "root" . "role" "metadata" "values" .Values.metadata "port" 7001) }}
+{{- range .Values.disk.datacenters }}
+{{- $values := merge (dict "replicas" .replicas) $.Values.disk }}
+{{- $env := list (list "CYXCLOUD_MACHINE_DATACENTER" .name) }}
+{{- include "cyxcloud.role" (dict "root" $ "role" "disk" "set" (printf "disk-%s" .name) "values" $values "port" 7101 "env" $env "zone" .zone) }}
 {{- end }}
 {{- include "cyxcloud.role" (dict "root" . "role" "repair" "values" .Values.repair) }}
 {{- include "cyxcloud.role" (dict "root" . "role" "gateway" "values" .Values.gateway "port" 9000) }}
@@ -25,6 +25,7 @@
 {{- $url := printf "%s://%s-s3:%d" $scheme .Release.Name (int .Values.gateway.service.port) }}
 {{- $console = list (list "CYXCLOUD_CONSOLE_GATEWAY" $url) }}
 {{- end }}
+{{- include "cyxcloud.role" (dict "root" . "role" "worker" "values" .Values.worker "env" $console) }}
 {{- include "cyxcloud.role" (dict "root" . "role" "console" "values" .Values.console "port" 9001 "env" $console) }}
 {{- include "cyxcloud.role" (dict "root" . "role" "relay" "values" .Values.relay "port" 7201) }}
 ---

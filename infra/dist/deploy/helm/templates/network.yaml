@@ -1,9 +1,9 @@
 {{- if .Values.networkPolicy }}
 {{- $rules := list
-  (list "broker" (list 9092) (list "broker" "topics" "placement" "node" "repair" "gateway" "console"))
+  (list "broker" (list 9092) (list "broker" "topics" "metadata" "disk" "repair" "gateway" "worker" "console"))
   (list "broker" (list 9093) (list "broker"))
-  (list "placement" (list 7001) (list "placement" "node" "repair" "gateway" "console"))
-  (list "node" (list 7101) (list "placement" "node" "repair" "gateway" "console")) }}
+  (list "metadata" (list 7001) (list "metadata" "disk" "repair" "gateway" "worker" "console"))
+  (list "disk" (list 7101) (list "metadata" "disk" "repair" "gateway" "worker" "console")) }}
 {{- range $rules }}
 {{- $role := first . }}
 ---
@@ -27,7 +27,7 @@ spec:
       ports:
         {{- range index . 1 }}
         - {port: {{ . }}, protocol: TCP}
-        {{- if eq $role "node" }}
+        {{- if eq $role "disk" }}
         - {port: {{ . }}, protocol: UDP}
         {{- end }}
         {{- end }}

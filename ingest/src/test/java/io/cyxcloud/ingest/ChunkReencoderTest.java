@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.StreamOrigin;
@@ -38,7 +39,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
@@ -64,8 +64,7 @@ class ChunkReencoderTest {
                     NEVER_MS,
                     NEVER_MS,
                     NEVER_MS);
-    private static final StreamOrigin ORIGIN =
-            new StreamOrigin("b", "k", null, 0, Map.of(), Map.of(), Map.of(), null);
+    private static final StreamOrigin ORIGIN = StreamOrigin.of("b", "k", ObjectAttributes.DEFAULT);
     private static final List<RedundancyScheme> SCHEMES =
             List.of(
                     new RedundancyScheme(1, 0, 1, 1),

@@ -75,7 +75,7 @@ class DataPathNetworkTest {
         for (int i = 0; i < 6; i++) {
             String name = "n" + i;
             Path disk = Files.createDirectory(directory.resolve("disk-" + name));
-            nodes.add(new RealNode(name, disk, certificates.issue("node", name), threads));
+            nodes.add(new RealNode(name, disk, certificates.issue("disk", name), threads));
             infos.add(nodes.getLast().info);
         }
         client =
@@ -170,7 +170,7 @@ class DataPathNetworkTest {
         assertThat(read(stream, 1_000_000, 100_000))
                 .isEqualTo(java.util.Arrays.copyOfRange(body, 1_000_000, 1_100_000));
         assertThatThrownBy(() -> write(second))
-                .hasMessage("5 of 6 shards must be stored, only 4 nodes accepted one");
+                .hasMessage("5 of 6 shards must be stored, only 4 disks accepted one");
         nodes.get(0).stopListening();
         assertThatThrownBy(() -> read(stream, 0, body.length))
                 .isInstanceOfSatisfying(

@@ -11,6 +11,7 @@ import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
@@ -127,15 +128,11 @@ class DataPathTest {
     }
 
     private StreamOrigin origin() {
-        return new StreamOrigin(
+        return StreamOrigin.of(
                 "bucket",
                 "key " + random.nextInt(1_000_000),
-                null,
-                0,
-                Map.of("content-type", "text/plain"),
-                Map.of(),
-                Map.of(),
-                null);
+                ObjectAttributes.DEFAULT.withMetadata(
+                        Map.of("content-type", "text/plain"), Map.of()));
     }
 
     private StreamManifest write(byte[] body, long length) throws IOException {
@@ -511,7 +508,7 @@ class DataPathTest {
                 .isInstanceOfSatisfying(
                         IngestException.class,
                         e -> assertThat(e.kind()).isEqualTo(IngestException.Kind.TOO_FEW_NODES))
-                .hasMessage("11 of 14 shards must be stored, only 10 nodes accepted one");
+                .hasMessage("11 of 14 shards must be stored, only 10 disks accepted one");
         cluster.faults.remove(cluster.faults.keySet().iterator().next());
         assertReadsBack(write(body, body.length), body);
     }
@@ -539,7 +536,7 @@ class DataPathTest {
         StreamId stream = new StreamId(UUID.randomUUID());
         assertThatThrownBy(() -> path.writer().write(stream, StorageClass.STANDARD, untouched, 5))
                 .isInstanceOf(IngestException.class)
-                .hasMessage("11 of 14 shards must be stored, only 10 nodes can accept one");
+                .hasMessage("11 of 14 shards must be stored, only 10 disks can accept one");
         assertThatThrownBy(() -> path.writer().requireWritable(StorageClass.STANDARD))
                 .isInstanceOf(IngestException.class);
         assertThat(cluster.placements).isEmpty();

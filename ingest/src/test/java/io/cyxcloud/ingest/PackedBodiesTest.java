@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.PackLabel;
@@ -35,7 +36,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -66,7 +66,7 @@ class PackedBodiesTest {
                     60_000);
 
     private static final StreamOrigin ORIGIN =
-            new StreamOrigin("bucket", "key", null, 0, Map.of(), Map.of(), Map.of(), null);
+            StreamOrigin.of("bucket", "key", ObjectAttributes.DEFAULT);
 
     @TempDir private Path directory;
     private final Random random = new Random(Seeds.next());

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.PlacementEvent;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.value.NodeEndpoint;
@@ -29,7 +30,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
@@ -46,8 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SmallClusterTest {
     private static final long MEMORY = 64L << 20;
     private static final int NEVER_MS = 600_000;
-    private static final StreamOrigin ORIGIN =
-            new StreamOrigin("b", "k", null, 0, Map.of(), Map.of(), Map.of(), null);
+    private static final StreamOrigin ORIGIN = StreamOrigin.of("b", "k", ObjectAttributes.DEFAULT);
 
     @TempDir private Path directory;
     private final Random random = new Random(Seeds.next());

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.ShardLocation;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
@@ -135,7 +136,7 @@ class StripedChunksTest {
                     rest.position(rest.position() + count);
                     return count == 0 ? -1 : count;
                 };
-        var origin = new StreamOrigin("b", "k", null, 0, Map.of(), Map.of(), Map.of(), null);
+        var origin = StreamOrigin.of("b", "k", ObjectAttributes.DEFAULT);
         return path.writer()
                 .withOrigin(origin)
                 .write(new StreamId(UUID.randomUUID()), StorageClass.STANDARD, source, body.length);
@@ -346,7 +347,7 @@ class StripedChunksTest {
         assertThatThrownBy(() -> write(body, disconnect)).hasMessageContaining("client is gone");
         awaitIdle();
         assertThatThrownBy(() -> write(body, later(Fault.DOWN, 0, 1, 2, 3)))
-                .hasMessage("11 of 14 shards must be stored, only 10 nodes accepted one");
+                .hasMessage("11 of 14 shards must be stored, only 10 disks accepted one");
         assertThat(cluster.placements).isEmpty();
     }
 

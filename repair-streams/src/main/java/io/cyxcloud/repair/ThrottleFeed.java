@@ -106,7 +106,7 @@ final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable 
             loggedFraction = fraction;
             LOG.info(
                     "repair and rebalancing use {} % of their budget: gateway read latency at the"
-                            + " nodes is {} us, baseline {} us",
+                            + " disks is {} us, baseline {} us",
                     Math.round(100 * fraction),
                     Math.round(foreground.latencyUs()),
                     Math.round(foreground.baselineUs()));

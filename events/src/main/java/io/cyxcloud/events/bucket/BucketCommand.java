@@ -1,5 +1,6 @@
 package io.cyxcloud.events.bucket;
 
+import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
@@ -155,5 +156,19 @@ public sealed interface BucketCommand {
     /** Confirms that every object partition has applied this revision of the bucket rules. */
     record ConfirmBucketRules(
             CommandId commandId, String name, BucketId bucket, long revision, long atMs)
+            implements BucketCommand {}
+
+    /**
+     * Creates, changes or removes a job, unless it has changed since the sender read it.
+     *
+     * @param expectedRevision the revision that the job must have; null if it must not exist
+     * @param job the new row, whose revision is this command's id; null to remove it
+     */
+    record SaveJob(
+            CommandId commandId,
+            String name,
+            String id,
+            @Nullable CommandId expectedRevision,
+            @Nullable JobRow job)
             implements BucketCommand {}
 }

@@ -1,5 +1,6 @@
 package io.cyxcloud.events.bucket;
 
+import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
@@ -71,5 +72,14 @@ public sealed interface BucketEvent {
     /** Every object partition has applied this revision of the bucket rules. */
     record BucketRulesAnnounced(
             CommandId commandId, String name, BucketId bucket, long revision, long atMs)
+            implements BucketEvent {}
+
+    /**
+     * A job was started, removed, or changed its state or its credentials. These events never
+     * expire, so progress causes none.
+     *
+     * @param state null if the job was removed
+     */
+    record JobChanged(CommandId commandId, String name, String id, @Nullable JobState state)
             implements BucketEvent {}
 }

@@ -20,19 +20,11 @@ public enum BucketSetting {
     REPLICATION,
     ACCELERATE,
     REQUEST_PAYMENT,
+    INVENTORY,
     /** A {@link io.cyxcloud.events.value.Quota} set by an operator. Not an S3 setting. */
     QUOTA,
-    INVENTORY,
     /** The name of a storage class, in UTF-8. */
-    DEFAULT_STORAGE_CLASS,
-    /** The state of the latest migration into the bucket, in JSON. Not an S3 setting. */
-    MIGRATION,
-    /** The replication target and its progress, in JSON. Not an S3 setting. */
-    REPLICATION_TARGET,
-    /** The schedule of snapshots, in JSON. Not an S3 setting. */
-    SNAPSHOT_SCHEDULE,
-    /** The state of the latest restore of a snapshot, in JSON. Not an S3 setting. */
-    SNAPSHOT_RESTORE;
+    DEFAULT_STORAGE_CLASS;
 
     /** Maximum document size. S3's largest document, a lifecycle with 1,000 rules, fits. */
     public static final int DOCUMENT_BYTES_MAX = 256 << 10;

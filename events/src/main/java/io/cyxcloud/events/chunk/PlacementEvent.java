@@ -41,7 +41,7 @@ public sealed interface PlacementEvent {
             if (nodes.size() != scheme.totalShards()
                     || nodes.stream().distinct().count() != nodes.size()) {
                 throw new IllegalArgumentException(
-                        "a placement needs " + scheme.totalShards() + " distinct nodes: " + nodes);
+                        "a placement needs " + scheme.totalShards() + " distinct disks: " + nodes);
             }
             if (shardSizeBytes != scheme.shardSizeBytes(lengthBytes)) {
                 throw new IllegalArgumentException(

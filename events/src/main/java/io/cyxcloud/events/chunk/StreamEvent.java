@@ -81,6 +81,11 @@ public sealed interface StreamEvent {
                 StreamId stream, OwnerId owner, int partition, long offset, long atMs) {
             this(stream, owner, partition, offset, atMs, false, 0, null);
         }
+
+        public StreamReleased withObject(ObjectName value) {
+            return new StreamReleased(
+                    stream, owner, partition, offset, atMs, erased, copyId, value);
+        }
     }
 
     /** An event about one member of a pack. */

@@ -7,7 +7,7 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 
-/** Looks up method handles for records and generated Avro classes. */
+/** Looks up method handles for records. */
 final class Accessors {
     private Accessors() {}
 

@@ -10,14 +10,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.avro.Schema;
+import org.apache.avro.generic.GenericDatumReader;
+import org.apache.avro.generic.GenericRecord;
 import org.apache.avro.generic.IndexedRecord;
 import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.BinaryEncoder;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
-import org.apache.avro.specific.SpecificData;
-import org.apache.avro.specific.SpecificDatumReader;
-import org.apache.avro.specific.SpecificRecordBase;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,29 +41,24 @@ public final class AvroCodec<T> {
 
     private final Class<T> type;
     private final SchemaBundle bundle;
-    private final String avroPackage;
+
     private final Map<String, Class<?>> classByName = new HashMap<>();
     private final Map<Class<?>, WriterSchema> writerSchemaByClass = new ConcurrentHashMap<>();
     private final Map<Integer, RecordMapping> currentById = new ConcurrentHashMap<>();
-    private final Map<Integer, SpecificDatumReader<SpecificRecordBase>> readers =
+    private final Map<Integer, GenericDatumReader<GenericRecord>> readers =
             new ConcurrentHashMap<>();
 
-    /**
-     * Creates a codec.
-     *
-     * @param avroPackage package of the generated classes
-     */
-    public AvroCodec(Class<T> type, String avroPackage, SchemaBundle bundle) {
+    /** Creates a codec whose schemas come from the given bundle. */
+    public AvroCodec(Class<T> type, SchemaBundle bundle) {
         this.type = type;
         this.bundle = bundle;
-        this.avroPackage = avroPackage;
-        TrustedPackages.add(avroPackage);
+
         addRecords(type);
     }
 
     /** Creates a codec for a type of the event log. */
     public static <T> AvroCodec<T> forEvents(Class<T> type) {
-        return new AvroCodec<>(type, "io.cyxcloud.events.avro", SchemaBundle.events());
+        return new AvroCodec<>(type, SchemaBundle.events());
     }
 
     /**
@@ -73,8 +67,7 @@ public final class AvroCodec<T> {
      * because the state would lose the unknown fields.
      */
     public static <T> AvroCodec<T> strict(Class<T> type) {
-        return new AvroCodec<>(
-                type, "io.cyxcloud.events.avro", SchemaBundle.events().bundledOnly());
+        return new AvroCodec<>(type, SchemaBundle.events().bundledOnly());
     }
 
     public byte[] encode(T value) {
@@ -110,7 +103,7 @@ public final class AvroCodec<T> {
      *
      * @throws UnreadableRecordException for any input that is not exactly one record of this type
      */
-    T decodeExactly(byte[] bytes) {
+    public T decodeExactly(byte[] bytes) {
         try {
             return decode(bytes, true);
         } catch (UnreadableRecordException e) {
@@ -165,6 +158,11 @@ public final class AvroCodec<T> {
         }
     }
 
+    /** Returns whether a value was written in a current schema of this type. */
+    boolean isCurrent(byte[] bytes) {
+        return currentMapping(schemaId(bytes)) != null;
+    }
+
     SchemaBundle bundle() {
         return bundle;
     }
@@ -201,15 +199,12 @@ public final class AvroCodec<T> {
         return writerSchema(value).schema;
     }
 
-    SpecificRecordBase toAvro(T value) {
+    GenericRecord toAvro(T value) {
         return RecordMapper.toAvro(value, writerSchema(value).schema);
     }
 
+    /** The record must have a current schema of this type. */
     T fromAvro(IndexedRecord avro) {
-        if (currentSchema(avro.getSchema().getName()) == null) {
-            throw new UnreadableRecordException(
-                    avro.getSchema().getName() + " is not a " + type.getSimpleName());
-        }
         return RecordMapper.fromAvro(avro, type);
     }
 
@@ -226,14 +221,7 @@ public final class AvroCodec<T> {
         if (!of.equals(classByName.get(of.getSimpleName()))) {
             throw new IllegalArgumentException(of + " is not a " + type);
         }
-        Schema schema;
-        try {
-            schema =
-                    SpecificData.get()
-                            .getSchema(Class.forName(avroPackage + "." + of.getSimpleName()));
-        } catch (ClassNotFoundException e) {
-            throw new IllegalArgumentException("no schema for " + of, e);
-        }
+        Schema schema = bundle.current(of);
         var writer =
                 new WriterSchema(
                         schema, SchemaBundle.idOf(schema), RecordMapper.mapping(of, schema));
@@ -251,8 +239,6 @@ public final class AvroCodec<T> {
         }
         if (bundle.isBundled(id)) {
             var _ = currentSchema(bundle.byId(id).getName());
-        } else {
-            var _ = schemas();
         }
         return currentById.get(id);
     }
@@ -262,7 +248,7 @@ public final class AvroCodec<T> {
         return of == null ? null : writerSchemaOf(of).schema;
     }
 
-    private SpecificDatumReader<SpecificRecordBase> reader(int id) {
+    private GenericDatumReader<GenericRecord> reader(int id) {
         Schema written = bundle.byId(id);
         Schema current = currentSchema(written.getName());
         if (current == null) {
@@ -271,7 +257,7 @@ public final class AvroCodec<T> {
                     ? new UnreadableRecordException(reason)
                     : new UnknownSchemaException(reason + " in this software version");
         }
-        return new SpecificDatumReader<>(written, current);
+        return new GenericDatumReader<>(written, current);
     }
 
     private void addRecords(Class<?> of) {

@@ -14,11 +14,11 @@ import org.apache.avro.Schema;
 import org.apache.avro.file.CodecFactory;
 import org.apache.avro.file.DataFileStream;
 import org.apache.avro.file.DataFileWriter;
+import org.apache.avro.generic.GenericDatumReader;
+import org.apache.avro.generic.GenericDatumWriter;
+import org.apache.avro.generic.GenericRecord;
 import org.apache.avro.io.DatumReader;
 import org.apache.avro.io.Decoder;
-import org.apache.avro.specific.SpecificDatumReader;
-import org.apache.avro.specific.SpecificDatumWriter;
-import org.apache.avro.specific.SpecificRecordBase;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,14 +31,14 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
 
     private final AvroCodec<T> codec;
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    private final DataFileWriter<SpecificRecordBase> writer;
+    private final DataFileWriter<GenericRecord> writer;
 
     /** Starts an empty file. */
     public ContainerFile(AvroCodec<T> codec) {
         this.codec = codec;
         Schema schema = codec.schema();
         this.writer =
-                new DataFileWriter<SpecificRecordBase>(new SpecificDatumWriter<>(schema))
+                new DataFileWriter<GenericRecord>(new GenericDatumWriter<>(schema))
                         .setCodec(CodecFactory.zstandardCodec(ZSTD_LEVEL))
                         .setSyncInterval(BLOCK_BYTES);
         try {
@@ -82,9 +82,9 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
      * @throws UnreadableRecordException if the bytes are not a container file of this type
      */
     public static <T extends Record> void read(byte[] file, AvroCodec<T> codec, Consumer<T> sink) {
-        SpecificDatumReader<SpecificRecordBase> datums = new SpecificDatumReader<>();
+        GenericDatumReader<GenericRecord> datums = new GenericDatumReader<>();
         datums.setExpected(codec.schema());
-        try (DataFileStream<SpecificRecordBase> records =
+        try (DataFileStream<GenericRecord> records =
                 new DataFileStream<>(new ByteArrayInputStream(file), datums)) {
             while (records.hasNext()) {
                 sink.accept(codec.fromAvro(records.next()));

@@ -11,6 +11,6 @@ public sealed interface Decoded<T> {
     /** A record of newer CyxCloud software. A consumer that keeps state must not skip it. */
     record Newer<T>(String reason) implements Decoded<T> {}
 
-    /** A placeholder that a log import wrote for an offset without a record. */
+    /** A placeholder that a recovery wrote for an offset without a record. */
     record Padding<T>() implements Decoded<T> {}
 }

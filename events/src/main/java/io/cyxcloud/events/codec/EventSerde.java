@@ -2,9 +2,8 @@ package io.cyxcloud.events.codec;
 
 import io.apicurio.registry.serde.avro.AvroKafkaDeserializer;
 import io.apicurio.registry.serde.avro.AvroKafkaSerializer;
-import io.apicurio.registry.serde.avro.AvroSerdeConfig;
 import java.util.Map;
-import org.apache.avro.specific.SpecificRecordBase;
+import org.apache.avro.generic.GenericRecord;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
@@ -33,8 +32,7 @@ public final class EventSerde<T> implements Serde<T> {
     @Override
     public Serializer<T> serializer() {
         var avro =
-                new AvroKafkaSerializer<SpecificRecordBase>(
-                        new BundledSchemaResolver<>(codec.bundle()));
+                new AvroKafkaSerializer<GenericRecord>(new BundledSchemaResolver<>(codec.bundle()));
         avro.configure(Map.of(), false);
         return new Serializer<>() {
             @Override
@@ -62,9 +60,9 @@ public final class EventSerde<T> implements Serde<T> {
     @Override
     public Deserializer<T> deserializer() {
         var avro =
-                new AvroKafkaDeserializer<SpecificRecordBase>(
+                new AvroKafkaDeserializer<GenericRecord>(
                         new BundledSchemaResolver<>(codec.bundle()));
-        avro.configure(Map.of(AvroSerdeConfig.USE_SPECIFIC_AVRO_READER, true), false);
+        avro.configure(Map.of(), false);
         return new Deserializer<>() {
             @Override
             @SuppressWarnings("NullAway") // null is a Kafka tombstone
@@ -85,7 +83,10 @@ public final class EventSerde<T> implements Serde<T> {
             private T read(String topic, byte[] bytes) {
                 codec.checkLengths(bytes);
                 try {
-                    return codec.fromAvro(avro.deserialize(topic, bytes));
+                    // Apicurio does not resolve a generic record to the reader's schema.
+                    return codec.isCurrent(bytes)
+                            ? codec.fromAvro(avro.deserialize(topic, bytes))
+                            : codec.decode(bytes);
                 } catch (UnreadableRecordException e) {
                     throw e;
                 } catch (RuntimeException e) {

@@ -3,7 +3,6 @@ package io.cyxcloud.events.codec;
 import io.cyxcloud.events.value.Bytes;
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -18,11 +17,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.apache.avro.Schema;
+import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericFixed;
 import org.apache.avro.io.Decoder;
 import org.apache.avro.io.Encoder;
-import org.apache.avro.specific.SpecificData;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the {@link Mapping} for a Java type and a schema. */
@@ -76,7 +76,7 @@ final class Mappings {
             case UNION -> union(type, schema);
             case ARRAY -> list(of(argument(type, 0), schema.getElementType()));
             case MAP -> map(of(argument(type, 1), schema.getValueType()));
-            case ENUM -> enums(raw, avroClass(schema), schema);
+            case ENUM -> enums(raw, schema);
             case BYTES ->
                     wrapped(
                             raw,
@@ -120,10 +120,6 @@ final class Mappings {
 
     private static Mapping plain(Class<?> type, Writer writer, Reader reader) {
         return wrapped(type, value -> value, value -> value, writer, reader);
-    }
-
-    static Class<?> avroClass(Schema schema) {
-        return SpecificData.get().getClass(schema);
     }
 
     /**
@@ -255,56 +251,35 @@ final class Mappings {
         return out;
     }
 
-    private static Mapping enums(Class<?> javaEnum, Class<?> avro, Schema schema) {
-        Function<Object, Object> to = byName(javaEnum, avro);
-        Function<Object, Object> from = byName(avro, javaEnum);
+    private static Mapping enums(Class<?> javaEnum, Schema schema) {
         Map<Object, Integer> ordinals = new HashMap<>();
+        @Nullable Object[] constants = new @Nullable Object[schema.getEnumSymbols().size()];
         for (Object constant : javaEnum.getEnumConstants()) {
-            ordinals.put(constant, schema.getEnumOrdinal(((Enum<?>) constant).name()));
+            int ordinal = schema.getEnumOrdinal(((Enum<?>) constant).name());
+            ordinals.put(constant, ordinal);
+            constants[ordinal] = constant;
         }
-        Object[] symbols = avro.getEnumConstants(); // in the schema's order
-        return new Value(
-                to,
-                from,
-                (value, out) -> out.writeEnum(Objects.requireNonNull(ordinals.get(value))),
-                in -> {
-                    int index = in.readEnum();
-                    if (index < 0 || index >= symbols.length) {
+        IntFunction<Object> byOrdinal =
+                index -> {
+                    Object constant =
+                            index < 0 || index >= constants.length ? null : constants[index];
+                    if (constant == null) {
                         throw new UnreadableRecordException(
                                 schema.getName() + " has no symbol " + index);
                     }
-                    return from.apply(symbols[index]);
-                });
-    }
-
-    private static Function<Object, Object> byName(Class<?> from, Class<?> to) {
-        Map<String, Object> constants = new HashMap<>();
-        for (Object constant : to.getEnumConstants()) {
-            constants.put(((Enum<?>) constant).name(), constant);
-        }
-        return value -> {
-            Object constant = constants.get(((Enum<?>) value).name());
-            if (constant == null) {
-                throw new UnreadableRecordException(
-                        to.getSimpleName() + " has no " + from.getSimpleName() + " " + value);
-            }
-            return constant;
-        };
+                    return constant;
+                };
+        return new Value(
+                value -> new GenericData.EnumSymbol(schema, ((Enum<?>) value).name()),
+                symbol -> byOrdinal.apply(schema.getEnumOrdinal(symbol.toString())),
+                (value, out) -> out.writeEnum(Objects.requireNonNull(ordinals.get(value))),
+                in -> byOrdinal.apply(in.readEnum()));
     }
 
     private static Mapping fixed(Class<?> type, Schema schema) {
-        MethodHandle constructor =
-                Accessors.constructor(avroClass(schema), byte[].class)
-                        .asType(MethodType.methodType(Object.class, byte[].class));
         return wrapped(
                 type,
-                value -> {
-                    try {
-                        return (Object) constructor.invokeExact(bytes((UUID) value));
-                    } catch (Throwable e) {
-                        throw new IllegalStateException("cannot instantiate " + schema, e);
-                    }
-                },
+                value -> new GenericData.Fixed(schema, bytes((UUID) value)),
                 value -> uuid(((GenericFixed) value).bytes()),
                 (value, out) -> out.writeFixed(bytes((UUID) value)),
                 in -> {

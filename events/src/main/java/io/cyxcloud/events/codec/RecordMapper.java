@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.avro.Schema;
+import org.apache.avro.generic.GenericRecord;
 import org.apache.avro.generic.IndexedRecord;
-import org.apache.avro.specific.SpecificRecordBase;
 
 /**
- * Maps Java records to and from the generated Avro classes by field name. This confines Avro to
- * this package and avoids hand-written mappings. Each {@link Mapping} is built once per class.
+ * Maps Java records to and from Avro's generic records by field name. This confines Avro to this
+ * package and avoids hand-written mappings. Each {@link Mapping} is built once per class.
  * Thread-safe.
  *
  * <p>A record maps to the Avro record with the same simple name. A single-component record, such as
@@ -26,8 +26,8 @@ final class RecordMapper {
 
     private RecordMapper() {}
 
-    /** Converts a value to an instance of the class generated for {@code schema}. */
-    static SpecificRecordBase toAvro(Object value, Schema schema) {
+    /** Converts a value to a generic record of {@code schema}. */
+    static GenericRecord toAvro(Object value, Schema schema) {
         return mapping(value.getClass(), schema).toAvro(value);
     }
 

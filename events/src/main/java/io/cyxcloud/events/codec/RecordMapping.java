@@ -10,16 +10,14 @@ import java.util.Comparator;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.apache.avro.Schema;
+import org.apache.avro.generic.GenericData;
+import org.apache.avro.generic.GenericRecord;
 import org.apache.avro.generic.IndexedRecord;
 import org.apache.avro.io.Decoder;
 import org.apache.avro.io.Encoder;
-import org.apache.avro.specific.SpecificRecordBase;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Maps the components of a Java record to the fields of the generated Avro class with the same
- * name.
- */
+/** Maps the components of a Java record to the fields of its schema. */
 final class RecordMapping implements Mapping {
     /**
      * The mapping of one record component.
@@ -41,7 +39,7 @@ final class RecordMapping implements Mapping {
                     Object[].class);
 
     private final Class<?> type;
-    private final MethodHandle avroConstructor;
+    private final Schema schema;
     private final MethodHandle constructor;
 
     /** Sorted by position in the schema. */
@@ -52,12 +50,9 @@ final class RecordMapping implements Mapping {
     private @Nullable MethodHandle writer;
 
     private RecordMapping(
-            Class<?> type,
-            MethodHandle avroConstructor,
-            MethodHandle constructor,
-            FieldMapping[] fields) {
+            Class<?> type, Schema schema, MethodHandle constructor, FieldMapping[] fields) {
         this.type = type;
-        this.avroConstructor = avroConstructor;
+        this.schema = schema;
         this.constructor = constructor;
         this.fields = fields;
     }
@@ -72,10 +67,8 @@ final class RecordMapping implements Mapping {
                         .mapToObj(i -> fieldMapping(components[i], i, schema))
                         .sorted(Comparator.comparingInt(FieldMapping::position))
                         .toArray(FieldMapping[]::new);
-        MethodHandle avroConstructor =
-                Accessors.constructor(Mappings.avroClass(schema))
-                        .asType(MethodType.methodType(Object.class));
-        return new RecordMapping(type, avroConstructor, canonical(type), fields);
+
+        return new RecordMapping(type, schema, canonical(type), fields);
     }
 
     /** Returns a handle for the canonical constructor that takes its arguments as one array. */
@@ -102,9 +95,9 @@ final class RecordMapping implements Mapping {
     }
 
     @Override
-    public SpecificRecordBase toAvro(Object value) {
+    public GenericRecord toAvro(Object value) {
         try {
-            SpecificRecordBase avro = (SpecificRecordBase) (Object) avroConstructor.invokeExact();
+            GenericRecord avro = new GenericData.Record(schema);
             for (FieldMapping part : fields) {
                 @Nullable Object component = (@Nullable Object) part.accessor.invokeExact(value);
                 if (component != null) {

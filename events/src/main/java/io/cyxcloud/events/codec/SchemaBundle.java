@@ -3,7 +3,9 @@ package io.cyxcloud.events.codec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,9 +17,9 @@ import org.apache.avro.Schema;
 import org.apache.avro.SchemaNormalization;
 
 /**
- * Looks up schemas by id. Contains every version of every schema, from {@value #HISTORY} in the jar
- * (one schema per line, oldest first), and can fetch the schemas of newer software from fallback
- * sources. Thread-safe.
+ * Looks up schemas by id. Contains every version of every schema, from the {@value #HISTORY} of
+ * each module on the class path (one schema per line, oldest first), and can fetch the schemas of
+ * newer software from fallback sources. Thread-safe.
  *
  * <p>An id is 30 bits of the CRC-64-AVRO fingerprint of the schema's canonical form, with bit 30
  * set. Writers therefore agree on ids without a registry, and the ids cannot collide with those
@@ -29,42 +31,49 @@ public final class SchemaBundle {
     private static final int ID_BITS = 30;
 
     private final Map<Integer, Version> byId;
+    private final Map<String, Schema> currentByName;
     private final Map<Integer, Schema> fetched = new ConcurrentHashMap<>();
     private volatile List<SchemaSource> sources = List.of();
 
     /** One version of a record's schema. Version numbers start at 1. */
     record Version(String name, int number, Schema schema) {}
 
-    private SchemaBundle(Map<Integer, Version> byId) {
+    private SchemaBundle(Map<Integer, Version> byId, Map<String, Schema> currentByName) {
+        this.currentByName = currentByName;
         this.byId = byId;
     }
 
     /** Loads a new bundle with the schemas of the event log and no fallback sources. */
     public static SchemaBundle load() {
-        try (InputStream in = SchemaBundle.class.getResourceAsStream(HISTORY)) {
-            if (in == null) {
-                throw new IllegalStateException("the jar lacks " + HISTORY + ": rebuild it");
+        String name = SchemaBundle.class.getPackageName().replace('.', '/') + "/" + HISTORY;
+        List<String> lines = new ArrayList<>();
+        for (URL history : SchemaBundle.class.getClassLoader().resources(name).toList()) {
+            try (InputStream in = history.openStream()) {
+                new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(lines::add);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
-            return parse(new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
+        // A module can be on the class path twice.
+        return parse(lines.stream().distinct().toList());
     }
 
     /** Parses the lines of a history, and numbers the versions of each schema in that order. */
     static SchemaBundle parse(List<String> history) {
         Map<Integer, Version> byId = new LinkedHashMap<>();
         Map<String, Integer> counts = new HashMap<>();
+        Map<String, Schema> current = new HashMap<>();
         for (String line : history) {
             Schema schema = new Schema.Parser().parse(line);
             String name = schema.getName();
+            current.put(name, schema);
             Version version = new Version(name, counts.merge(name, 1, Integer::sum), schema);
             Version other = byId.put(idOf(schema), version);
             if (other != null) {
                 throw new IllegalStateException(name + " and " + other.name + " share an id");
             }
         }
-        return new SchemaBundle(byId);
+        return new SchemaBundle(byId, current);
     }
 
     /** Returns the schemas of the event log. */
@@ -84,7 +93,20 @@ public final class SchemaBundle {
 
     /** Returns a bundle with the same bundled schemas and no fallback sources. */
     SchemaBundle bundledOnly() {
-        return new SchemaBundle(byId);
+        return new SchemaBundle(byId, currentByName);
+    }
+
+    /**
+     * Returns the latest version of the schema that has a record class's simple name.
+     *
+     * @throws IllegalArgumentException if none is bundled
+     */
+    public Schema current(Class<?> type) {
+        Schema schema = currentByName.get(type.getSimpleName());
+        if (schema == null) {
+            throw new IllegalArgumentException(HISTORY + " has no schema for " + type);
+        }
+        return schema;
     }
 
     /**

@@ -12,7 +12,7 @@ public enum AlertKind {
     CLOCK_JUMP,
     /** The log is not being backed up or truncated. */
     CHECKPOINTS_FAILING,
-    /** Erased data may still be on a disk after {@code log.erasureDeadline}. */
+    /** Erased data may still be on a disk after {@code history.purgeDeadline}. */
     ERASURE_OVERDUE,
     /** Storage nodes have no capacity for new shards. */
     NODE_DISKS_FULL,
@@ -21,5 +21,7 @@ public enum AlertKind {
     /** A replica of the log is down or behind. */
     LOG_REPLICA_DOWN,
     /** The identity events are close to their size limit, or have reached it. */
-    IDENTITY_LOG_FULL
+    IDENTITY_LOG_FULL,
+    /** No bucket is served, because too few storage nodes belong to this log. */
+    LOG_UNCONFIRMED
 }

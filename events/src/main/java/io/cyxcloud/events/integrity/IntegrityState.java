@@ -51,7 +51,7 @@ public record IntegrityState(long generation, boolean reconciling, @Nullable Str
                     new Alert(
                             AlertKind.LOG_DIVERGED,
                             true,
-                            "metadata is paused for 'cyxcloud log reconcile'. If that command was"
+                            "metadata is paused for 'cyxcloud recover'. If that command was"
                                     + " interrupted, run it again"));
         }
         return Optional.ofNullable(finding)
@@ -62,6 +62,6 @@ public record IntegrityState(long generation, boolean reconciling, @Nullable Str
                                 "the event log lost records ("
                                         + evidence
                                         + "). Shard deletion has stopped and writes may fail. Run"
-                                        + " 'cyxcloud log reconcile'"));
+                                        + " 'cyxcloud recover'"));
     }
 }

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /** The only JSON mapper of the project. Thread-safe. */
 public final class Json {
@@ -20,4 +22,18 @@ public final class Json {
                     .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     private Json() {}
+
+    /** Returns a value as compact JSON. */
+    public static String text(Object value) {
+        return MAPPER.valueToTree(value).toString();
+    }
+
+    /** Reverses {@link #text}. Throws {@link UncheckedIOException} if the text has another form. */
+    public static <T> T parse(String text, Class<T> type) {
+        try {
+            return MAPPER.readValue(text, type);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 }

@@ -10,7 +10,7 @@ public final class ArchiveUnavailableException extends KafkaException {
 
     ArchiveUnavailableException(TopicPartition partition, IOException cause) {
         super(
-                "cannot read the archive of %s, which needs a metadata instance and the nodes: %s"
+                "cannot read the archive of %s, which needs a metadata instance and the disks: %s"
                         .formatted(partition, cause.getMessage()),
                 cause);
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parts of a record that an archive file omits because they follow from the value: the marker,
  * and the key of the records that are written for every object. Both are hashes, which do not
- * compress (D285). Thread-safe.
+ * compress. Thread-safe.
  */
 public final class ArchivedRecords {
     /** Takes the place of the marker in a file. */

@@ -57,6 +57,11 @@ public final class EventTail<T> implements AutoCloseable {
         return new EventTail<>(kafka, topic, from, KafkaAccess.FOLLOW_WAIT_MS);
     }
 
+    /** Passes all records that a topic has now to the sink. Blocking. */
+    public static <T> void readAll(KafkaAccess kafka, Topic<T> topic, Sink<T> sink) {
+        new EventTail<>(kafka, topic, From.BEGINNING).drainAndClose(sink);
+    }
+
     private EventTail(KafkaAccess kafka, Topic<T> topic, From from, int fetchWaitMs) {
         this.topic = topic;
 
@@ -122,6 +127,13 @@ public final class EventTail<T> implements AutoCloseable {
     /** Passes all records up to the current end offsets to the sink, then returns. */
     public void drain(Sink<T> sink) {
         reader.catchUp(record -> deliver(record, sink));
+    }
+
+    /** Calls {@link #drain}, and closes the tail even if that fails. */
+    public void drainAndClose(Sink<T> sink) {
+        try (reader) {
+            drain(sink);
+        }
     }
 
     /** Passes records to the sink until {@link #close} is called, then closes the consumer. */

@@ -87,7 +87,7 @@ public record KafkaAccess(
     public Properties with(Map<String, ?> overrides) {
         Map<String, Object> all = new HashMap<>(DEFAULTS);
         all.put("enable.metrics.push", "false"); // saves a request and a timer per client
-        // The kernel sizes the sockets' buffers (D466).
+        // The kernel sizes the buffers. Kafka's fixed 64 KiB drops packets on loopback.
         all.put("send.buffer.bytes", "-1");
         all.put("receive.buffer.bytes", "-1");
         all.putAll(properties);

@@ -26,7 +26,7 @@ public record Annotation(
 
     /**
      * The sequence that, with an annotation's id, addresses its text as if it were a version of the
-     * key. Packs, relocation and rewrapping then need no second kind of member (D325).
+     * key. Packs, relocation and rewrapping then need no second kind of member.
      */
     public static final long SEQUENCE = Long.MAX_VALUE;
 
@@ -36,6 +36,10 @@ public record Annotation(
 
     public long sizeBytes() {
         return body.lengthBytes();
+    }
+
+    public Annotation withId(VersionId value) {
+        return new Annotation(value, name, etag, modifiedMs, storageClass, checksums, body);
     }
 
     public Annotation withBody(ObjectBody value) {

@@ -8,7 +8,6 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CloneStep;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
-import io.cyxcloud.events.value.RecordCopy;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.Retention;
@@ -44,12 +43,12 @@ public sealed interface ObjectCommand {
 
         /** Returns a copy with another origin. */
         default ForKey withOrigin(RequestOrigin origin) {
-            return RecordCopy.with(this, "origin", origin);
+            return KeyCommands.copy(this, bucket(), origin);
         }
 
         /** Returns a copy that targets another bucket. */
         default ForKey withBucket(BucketId bucket) {
-            return RecordCopy.with(this, "bucket", bucket);
+            return KeyCommands.copy(this, bucket, origin());
         }
     }
 
@@ -58,7 +57,9 @@ public sealed interface ObjectCommand {
      *
      * @param restoredFromMs for a point-in-time restore, the log time of the version whose data is
      *     reused, Unix ms; 0 for new data
-     * @param annotations annotations that a copy starts with, encrypted like the version
+     * @param annotations annotations that a copy starts with, encrypted like the version. For a
+     *     restore, those that the past version had, without inline bytes; the partition shares
+     *     their texts
      */
     record CommitObject(
             CommandId commandId,
@@ -97,18 +98,6 @@ public sealed interface ObjectCommand {
                     RequestOrigin.UNKNOWN);
         }
 
-        /** Creates a commit without annotations. */
-        public CommitObject(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                ObjectVersion version,
-                WriteCondition condition,
-                WriteMethod method,
-                long restoredFromMs) {
-            this(commandId, bucket, key, version, condition, method, restoredFromMs, List.of());
-        }
-
         /** Creates a commit of new data. */
         public CommitObject(
                 CommandId commandId,
@@ -117,7 +106,7 @@ public sealed interface ObjectCommand {
                 ObjectVersion version,
                 WriteCondition condition,
                 WriteMethod method) {
-            this(commandId, bucket, key, version, condition, method, 0);
+            this(commandId, bucket, key, version, condition, method, 0, List.of());
         }
 
         /** Creates a commit for PutObject, or for a write that is not an S3 operation. */
@@ -128,6 +117,19 @@ public sealed interface ObjectCommand {
                 ObjectVersion version,
                 WriteCondition condition) {
             this(commandId, bucket, key, version, condition, WriteMethod.PUT);
+        }
+
+        public CommitObject withVersion(ObjectVersion other) {
+            return new CommitObject(
+                    commandId,
+                    bucket,
+                    key,
+                    other,
+                    condition,
+                    method,
+                    restoredFromMs,
+                    annotations,
+                    origin);
         }
     }
 
@@ -818,7 +820,7 @@ public sealed interface ObjectCommand {
      * Commits a snapshot's object as a new version, which shares its data.
      *
      * @param snapshot a snapshot of the bucket
-     * @param etag the ETag that the current object must have; null if there must be none
+     * @param etag the ETag or revision tag of the current object; null if there must be none
      */
     record RestoreFromSnapshot(
             CommandId commandId,

@@ -8,7 +8,6 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Clone;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
-import io.cyxcloud.events.value.RecordCopy;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.Retention;
@@ -34,11 +33,6 @@ public sealed interface ObjectEvent {
 
         /** Returns the origin of the command that caused the event. */
         RequestOrigin origin();
-
-        /** Returns a copy with another origin. */
-        default OfKey withOrigin(RequestOrigin origin) {
-            return RecordCopy.with(this, "origin", origin);
-        }
     }
 
     /**
@@ -60,36 +54,6 @@ public sealed interface ObjectEvent {
             boolean nullVersion,
             RequestOrigin origin)
             implements OfKey {
-        /** Creates the event without an origin. */
-        public ObjectCommitted(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                ObjectVersion version,
-                @Nullable UploadId fromUpload,
-                long sequence,
-                boolean nullVersion) {
-            this(
-                    commandId,
-                    bucket,
-                    key,
-                    version,
-                    fromUpload,
-                    sequence,
-                    nullVersion,
-                    RequestOrigin.UNKNOWN);
-        }
-
-        /** Creates the event for a bucket that was never versioned. */
-        public ObjectCommitted(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                ObjectVersion version,
-                @Nullable UploadId fromUpload) {
-            this(commandId, bucket, key, version, fromUpload, 0, true);
-        }
-
         /** Returns the S3 version id. */
         public VersionName name() {
             return VersionName.of(sequence, version.id(), nullVersion, fromUpload != null);
@@ -109,27 +73,7 @@ public sealed interface ObjectEvent {
             boolean nullVersion,
             long atMs,
             RequestOrigin origin)
-            implements OfKey {
-        /** Creates the event without an origin. */
-        public DeleteMarkerCreated(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                VersionId version,
-                long sequence,
-                boolean nullVersion,
-                long atMs) {
-            this(
-                    commandId,
-                    bucket,
-                    key,
-                    version,
-                    sequence,
-                    nullVersion,
-                    atMs,
-                    RequestOrigin.UNKNOWN);
-        }
-    }
+            implements OfKey {}
 
     /**
      * An object version or a delete marker was permanently deleted. The newest remaining version is
@@ -142,18 +86,7 @@ public sealed interface ObjectEvent {
             long atMs,
             long sequence,
             RequestOrigin origin)
-            implements OfKey {
-        /** Creates the event without an origin. */
-        public ObjectDeleted(
-                BucketId bucket, String key, VersionId version, long atMs, long sequence) {
-            this(bucket, key, version, atMs, sequence, RequestOrigin.UNKNOWN);
-        }
-
-        /** Creates the event for a bucket that was never versioned. */
-        public ObjectDeleted(BucketId bucket, String key, VersionId version, long atMs) {
-            this(bucket, key, version, atMs, 0);
-        }
-    }
+            implements OfKey {}
 
     /**
      * The data keys of these versions were erased from all metadata, including history. Versions
@@ -174,16 +107,6 @@ public sealed interface ObjectEvent {
         public ObjectErased {
             versions = List.copyOf(versions);
         }
-
-        /** Creates the event without an origin. */
-        public ObjectErased(
-                BucketId bucket,
-                String key,
-                List<VersionId> versions,
-                String requestedBy,
-                long atMs) {
-            this(bucket, key, versions, requestedBy, atMs, RequestOrigin.UNKNOWN);
-        }
     }
 
     record ObjectTagged(
@@ -198,23 +121,14 @@ public sealed interface ObjectEvent {
         public ObjectTagged {
             tags = Map.copyOf(tags);
         }
-
-        /** Creates the event without an origin. */
-        public ObjectTagged(
-                BucketId bucket,
-                String key,
-                VersionId version,
-                long sequence,
-                Map<String, String> tags,
-                long atMs) {
-            this(bucket, key, version, sequence, tags, atMs, RequestOrigin.UNKNOWN);
-        }
     }
 
     /**
      * Annotations of a version were written or deleted. Those of a deleted version end with it,
      * without this event.
      *
+     * @param encryption the key that wraps the data keys of the written annotations; null for the
+     *     cluster's default key
      * @param removed ids of the deleted and replaced annotations
      * @param totalBytes size of all of the version's annotations afterwards
      */
@@ -224,6 +138,7 @@ public sealed interface ObjectEvent {
             VersionId version,
             long sequence,
             List<Annotation> written,
+            @Nullable Encryption encryption,
             List<VersionId> removed,
             long totalBytes,
             RequestOrigin origin)
@@ -231,26 +146,6 @@ public sealed interface ObjectEvent {
         public AnnotationsChanged {
             written = List.copyOf(written);
             removed = List.copyOf(removed);
-        }
-
-        /** Creates the event without an origin. */
-        public AnnotationsChanged(
-                BucketId bucket,
-                String key,
-                VersionId version,
-                long sequence,
-                List<Annotation> written,
-                List<VersionId> removed,
-                long totalBytes) {
-            this(
-                    bucket,
-                    key,
-                    version,
-                    sequence,
-                    written,
-                    removed,
-                    totalBytes,
-                    RequestOrigin.UNKNOWN);
         }
 
         /** Returns this event as it is logged. */
@@ -261,6 +156,7 @@ public sealed interface ObjectEvent {
                     version,
                     sequence,
                     written.stream().map(Annotation::withoutInlineBytes).toList(),
+                    encryption,
                     removed,
                     totalBytes,
                     origin);
@@ -275,18 +171,7 @@ public sealed interface ObjectEvent {
             @Nullable Retention retention,
             long atMs,
             RequestOrigin origin)
-            implements OfKey {
-        /** Creates the event without an origin. */
-        public ObjectRetentionSet(
-                BucketId bucket,
-                String key,
-                VersionId version,
-                long sequence,
-                @Nullable Retention retention,
-                long atMs) {
-            this(bucket, key, version, sequence, retention, atMs, RequestOrigin.UNKNOWN);
-        }
-    }
+            implements OfKey {}
 
     record ObjectLegalHoldSet(
             BucketId bucket,
@@ -296,18 +181,7 @@ public sealed interface ObjectEvent {
             boolean legalHold,
             long atMs,
             RequestOrigin origin)
-            implements OfKey {
-        /** Creates the event without an origin. */
-        public ObjectLegalHoldSet(
-                BucketId bucket,
-                String key,
-                VersionId version,
-                long sequence,
-                boolean legalHold,
-                long atMs) {
-            this(bucket, key, version, sequence, legalHold, atMs, RequestOrigin.UNKNOWN);
-        }
-    }
+            implements OfKey {}
 
     /**
      * The ACL of a version was replaced.
@@ -322,18 +196,7 @@ public sealed interface ObjectEvent {
             @Nullable Acl acl,
             long atMs,
             RequestOrigin origin)
-            implements OfKey {
-        /** Creates the event without an origin. */
-        public ObjectAclSet(
-                BucketId bucket,
-                String key,
-                VersionId version,
-                long sequence,
-                @Nullable Acl acl,
-                long atMs) {
-            this(bucket, key, version, sequence, acl, atMs, RequestOrigin.UNKNOWN);
-        }
-    }
+            implements OfKey {}
 
     /**
      * A version's bytes moved to another location. Nothing that a client can see has changed.
@@ -349,18 +212,7 @@ public sealed interface ObjectEvent {
             boolean removed,
             ObjectBody body,
             RequestOrigin origin)
-            implements OfKey {
-        /** Creates the event without an origin. */
-        public DataRelocated(
-                BucketId bucket,
-                String key,
-                VersionId version,
-                long sequence,
-                boolean removed,
-                ObjectBody body) {
-            this(bucket, key, version, sequence, removed, body, RequestOrigin.UNKNOWN);
-        }
-    }
+            implements OfKey {}
 
     /**
      * A lifecycle rule changed the storage class of a version. If its bytes moved, a {@link
@@ -373,17 +225,7 @@ public sealed interface ObjectEvent {
             long sequence,
             String storageClass,
             RequestOrigin origin)
-            implements OfKey {
-        /** Creates the event without an origin. */
-        public ObjectTransitioned(
-                BucketId bucket,
-                String key,
-                VersionId version,
-                long sequence,
-                String storageClass) {
-            this(bucket, key, version, sequence, storageClass, RequestOrigin.UNKNOWN);
-        }
-    }
+            implements OfKey {}
 
     /**
      * Data keys of a version are wrapped by a newer key-encryption key. Nothing that a client can
@@ -401,16 +243,6 @@ public sealed interface ObjectEvent {
             implements OfKey {
         public KeysRewrapped {
             keys = List.copyOf(keys);
-        }
-
-        /** Creates the event without an origin. */
-        public KeysRewrapped(
-                BucketId bucket,
-                String key,
-                VersionId version,
-                long sequence,
-                List<WrappedKey> keys) {
-            this(bucket, key, version, sequence, keys, RequestOrigin.UNKNOWN);
         }
     }
 
@@ -431,17 +263,6 @@ public sealed interface ObjectEvent {
         public EncryptionUpdated {
             keys = List.copyOf(keys);
         }
-
-        /** Creates the event without an origin. */
-        public EncryptionUpdated(
-                BucketId bucket,
-                String key,
-                VersionId version,
-                long sequence,
-                KmsEncryption encryption,
-                List<WrappedKey> keys) {
-            this(bucket, key, version, sequence, encryption, keys, RequestOrigin.UNKNOWN);
-        }
     }
 
     record UploadStarted(
@@ -452,27 +273,11 @@ public sealed interface ObjectEvent {
             ObjectTemplate template,
             long atMs,
             RequestOrigin origin)
-            implements OfKey {
-        /** Creates the event without an origin. */
-        public UploadStarted(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                UploadId upload,
-                ObjectTemplate template,
-                long atMs) {
-            this(commandId, bucket, key, upload, template, atMs, RequestOrigin.UNKNOWN);
-        }
-    }
+            implements OfKey {}
 
     record PartCommitted(
             BucketId bucket, String key, UploadId upload, UploadPart part, RequestOrigin origin)
-            implements OfKey {
-        /** Creates the event without an origin. */
-        public PartCommitted(BucketId bucket, String key, UploadId upload, UploadPart part) {
-            this(bucket, key, upload, part, RequestOrigin.UNKNOWN);
-        }
-    }
+            implements OfKey {}
 
     /** A multipart upload completed, and its parts now belong to the given version. */
     record UploadCompleted(
@@ -482,22 +287,11 @@ public sealed interface ObjectEvent {
             VersionId version,
             long atMs,
             RequestOrigin origin)
-            implements OfKey {
-        /** Creates the event without an origin. */
-        public UploadCompleted(
-                BucketId bucket, String key, UploadId upload, VersionId version, long atMs) {
-            this(bucket, key, upload, version, atMs, RequestOrigin.UNKNOWN);
-        }
-    }
+            implements OfKey {}
 
     record UploadAborted(
             BucketId bucket, String key, UploadId upload, long atMs, RequestOrigin origin)
-            implements OfKey {
-        /** Creates the event without an origin. */
-        public UploadAborted(BucketId bucket, String key, UploadId upload, long atMs) {
-            this(bucket, key, upload, atMs, RequestOrigin.UNKNOWN);
-        }
-    }
+            implements OfKey {}
 
     record BucketFenced(BucketId bucket, DeletionId deletion, boolean empty)
             implements ObjectEvent {}

@@ -1,8 +1,6 @@
 package io.cyxcloud.events.object;
 
-import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.UploadId;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,83 +9,33 @@ import org.jspecify.annotations.Nullable;
  * @param bucket bucket name
  * @param upload the multipart upload that the part belongs to; null for a simple object
  * @param partNumber part number; 0 for a simple object
- * @param encryption the key that wraps the data key; null for the cluster's default key
- * @param storageClass the object's storage class, as its writer named it
+ * @param attributes reduced to those that salvage keeps, and the encryption, which it needs to read
+ *     the bytes
  */
 public record StreamOrigin(
         String bucket,
         String key,
         @Nullable UploadId upload,
         int partNumber,
-        Map<String, String> headers,
-        Map<String, String> userMetadata,
-        Map<String, String> tags,
-        @Nullable Encryption encryption,
-        String storageClass) {
+        ObjectAttributes attributes) {
     public StreamOrigin {
-        headers = Map.copyOf(headers);
-        userMetadata = Map.copyOf(userMetadata);
-        tags = Map.copyOf(tags);
+        attributes =
+                AttributePath.SALVAGE
+                        .carry(attributes, ObjectAttributes.DEFAULT)
+                        .withEncryption(attributes.encryption());
         if ((upload == null) != (partNumber == 0)) {
             throw new IllegalArgumentException(
                     "part number " + partNumber + " is invalid for upload " + upload);
         }
     }
 
-    /** Creates the origin of an object in the STANDARD class. */
-    public StreamOrigin(
-            String bucket,
-            String key,
-            @Nullable UploadId upload,
-            int partNumber,
-            Map<String, String> headers,
-            Map<String, String> userMetadata,
-            Map<String, String> tags,
-            @Nullable Encryption encryption) {
-        this(
-                bucket,
-                key,
-                upload,
-                partNumber,
-                headers,
-                userMetadata,
-                tags,
-                encryption,
-                StorageClass.STANDARD.name());
-    }
-
-    /** Returns the origin of a stored version. */
-    public static StreamOrigin of(String bucket, String key, ObjectVersion version) {
-        return new StreamOrigin(
-                bucket,
-                key,
-                null,
-                0,
-                version.headers(),
-                version.userMetadata(),
-                version.tags(),
-                version.encryption(),
-                version.storageClass());
+    /** Returns the origin of a whole object. */
+    public static StreamOrigin of(String bucket, String key, ObjectAttributes attributes) {
+        return new StreamOrigin(bucket, key, null, 0, attributes);
     }
 
     /** Returns this origin for one part of the object. */
     public StreamOrigin asPart(UploadId of, int number) {
-        return new StreamOrigin(
-                bucket, key, of, number, headers, userMetadata, tags, encryption, storageClass);
-    }
-
-    /** Returns the origin of a part, which inherits its attributes from the upload's template. */
-    public static StreamOrigin ofPart(
-            String bucket, String key, UploadId upload, int partNumber, ObjectTemplate template) {
-        return new StreamOrigin(
-                bucket,
-                key,
-                upload,
-                partNumber,
-                template.headers(),
-                template.userMetadata(),
-                template.tags(),
-                template.encryption(),
-                template.storageClass());
+        return new StreamOrigin(bucket, key, of, number, attributes);
     }
 }

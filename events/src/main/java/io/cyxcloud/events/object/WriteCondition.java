@@ -24,7 +24,7 @@ public sealed interface WriteCondition {
     /**
      * {@code If-Match}: the current version has the given ETag.
      *
-     * @param etag ETag without quotes; {@code *} matches any
+     * @param etag ETag or revision tag without quotes; {@code *} matches any
      */
     record IfEtag(String etag) implements WriteCondition {}
 

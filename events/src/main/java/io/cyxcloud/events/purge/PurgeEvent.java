@@ -24,7 +24,7 @@ public sealed interface PurgeEvent {
      * @param directoryId identifies its data directory
      * @param purgedOffset it has carried out the store purge requests up to this offset; -1 for
      *     none
-     * @param deadlineMs its {@code log.erasureDeadline}
+     * @param deadlineMs its {@code history.purgeDeadline}
      * @param obstacle why it cannot carry out the open request; empty if it can
      */
     record InstanceReported(

@@ -48,7 +48,7 @@ import java.util.List;
 
 /**
  * Selects the events of one partition that still describe a version, an upload, a chunk or a shard.
- * Folding them gives the same state as folding all events (D288). Not thread-safe.
+ * Folding them gives the same state as folding all events. Not thread-safe.
  *
  * <p>An event writes one or two <i>slots</i>, such as a version or the tags of a version. It is
  * obsolete once a later event writes one of its slots, or the slot of its parent. A deletion writes

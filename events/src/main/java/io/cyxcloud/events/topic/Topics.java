@@ -120,7 +120,7 @@ public final class Topics {
     public static final Topic<Heartbeat> HEARTBEATS =
             new Topic<>(
                     "cyx.heartbeats",
-                    "one heartbeat per node per second",
+                    "one heartbeat per disk per second",
                     Heartbeat.class,
                     Partitioning.ONE,
                     TopicRetention.DAYS);
@@ -134,7 +134,7 @@ public final class Topics {
     public static final Topic<NodeEvent> NODE_EVENTS =
             new Topic<>(
                     "cyx.node-events",
-                    "nodes joined, suspected, failed, returned, draining, offline; command"
+                    "disks joined, suspected, failed, returned, draining, offline; command"
                             + " outcomes",
                     NodeEvent.class,
                     Partitioning.ONE,
@@ -195,7 +195,7 @@ public final class Topics {
     public static final Topic<UsageEvent> USAGE_EVENTS =
             new Topic<>(
                     "cyx.usage-events",
-                    "daily usage statements for tenants and nodes",
+                    "daily usage statements for tenants and disks",
                     UsageEvent.class,
                     Partitioning.ONE,
                     TopicRetention.FOREVER);
@@ -203,7 +203,7 @@ public final class Topics {
     public static final Topic<SettlementEvent> SETTLEMENT_EVENTS =
             new Topic<>(
                     "cyx.settlement-events",
-                    "payouts to node operators and their payments",
+                    "payouts to disk operators and their payments",
                     SettlementEvent.class,
                     Partitioning.ONE,
                     TopicRetention.FOREVER);
@@ -243,7 +243,7 @@ public final class Topics {
     public static final Topic<BindingEvent> LOG_BINDINGS =
             new Topic<>(
                     "cyx.log-bindings",
-                    "the log that each separately run node belongs to",
+                    "the log that each separately run disk belongs to",
                     BindingEvent.class,
                     Partitioning.ONE,
                     TopicRetention.FOREVER);
@@ -251,7 +251,7 @@ public final class Topics {
     public static final Topic<PurgeEvent> ERASURES =
             new Topic<>(
                     "cyx.erasures",
-                    "requests and progress of the purges that complete erasures",
+                    "requests and progress of purges",
                     PurgeEvent.class,
                     Partitioning.ONE,
                     TopicRetention.DAYS);
@@ -343,7 +343,7 @@ public final class Topics {
 
     /**
      * Returns whether a server acknowledges the named topic's records before it syncs them. A crash
-     * can then lose records that were already read (D462).
+     * can then lose records that were already read.
      */
     public static boolean isUnsynced(String topic) {
         return HEARTBEATS.name().equals(topic);

@@ -6,8 +6,8 @@ import java.util.UUID;
  * Identifies a bucket for its lifetime. A bucket re-created under the same name gets a new id.
  *
  * <p>The high 64 bits are the <i>family</i>, which a bucket shares with its snapshots and forks. A
- * key is in the same partition throughout a family (D409). The low 64 bits of an ordinary id start
- * with the UUID variant, binary 10.
+ * key is in the same partition throughout a family. The low 64 bits of an ordinary id start with
+ * the UUID variant, binary 10.
  */
 public record BucketId(UUID value) {
     private static final long RETAINED_BIT = 1L << 62;

@@ -15,7 +15,7 @@ public record ClusterMap(long epoch, List<NodeInfo> nodes, boolean rebalancePaus
         nodes = List.copyOf(nodes);
         for (int i = 1; i < nodes.size(); i++) {
             if (nodes.get(i - 1).id().compareTo(nodes.get(i).id()) >= 0) {
-                throw new IllegalArgumentException("nodes are not in id order at " + i);
+                throw new IllegalArgumentException("disks are not in id order at " + i);
             }
         }
     }

@@ -2,6 +2,9 @@ package io.cyxcloud.events.value;
 
 /** The address of a node's shard protocol server. */
 public record NodeEndpoint(String host, int port) {
+    /** The suffix of the host names that only the cluster's own resolver knows. */
+    public static final String MACHINE_DOMAIN = ".cyxcloud.internal";
+
     public NodeEndpoint {
         if (port < 1 || port > 65_535) {
             throw new IllegalArgumentException("port " + port + ": expected 1..65535");

@@ -10,7 +10,7 @@ public record NodeId(String value) implements Comparable<NodeId> {
     public NodeId {
         if (!isAllowed(value)) {
             throw new IllegalArgumentException(
-                    "node id '" + value + "': expected 1 to 63 of a-z, 0-9 and inner '-'");
+                    "disk id '" + value + "': expected 1 to 63 of a-z, 0-9 and inner '-'");
         }
     }
 

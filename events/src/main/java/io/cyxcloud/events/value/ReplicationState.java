@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
  * What is known about the replication of a version.
  *
  * @param status the progress
- * @param revision counts the changes of its tags and locks
+ * @param revision counts the changes of its tags, locks, ACL, key and annotations, also without
+ *     replication
  * @param target the registration of the target that has it; empty if none does
  * @param remoteVersion its version id at that target
  * @param replicaOf for a replica, the version id of its original, which is also its own

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.topic.Topics;
@@ -27,10 +30,12 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.apache.avro.Schema;
 import org.junit.jupiter.api.Test;
 
 class EventSerdeTest {
@@ -44,15 +49,14 @@ class EventSerdeTest {
                 new BucketId(new UUID(5, 6)),
                 "a/\u00e4 +%.txt",
                 new ObjectVersion(
-                        new VersionId(new UUID(7, 8)),
-                        body.lengthBytes(),
-                        "d41d8cd98f00b204e9800998ecf8427e",
-                        1_700_000_000_000L,
-                        "STANDARD",
-                        Map.of("content-type", "text/plain", "cache-control", "no-cache"),
-                        Map.of("owner", "x"),
-                        Map.of("CRC32", "AAAAAA=="),
-                        body),
+                        new ObjectIdentity(new VersionId(new UUID(7, 8)), 1_700_000_000_000L),
+                        ObjectContent.withoutParts(
+                                "d41d8cd98f00b204e9800998ecf8427e",
+                                Map.of("CRC32", "AAAAAA=="),
+                                body),
+                        ObjectAttributes.DEFAULT.withMetadata(
+                                Map.of("content-type", "text/plain", "cache-control", "no-cache"),
+                                Map.of("owner", "x"))),
                 new WriteCondition.IfEtag("abc"));
     }
 
@@ -99,6 +103,21 @@ class EventSerdeTest {
         byte[] bySerde =
                 new EventSerde<>(PlacementEvent.class).serializer().serialize("t", placed());
         assertThat(AvroCodec.forEvents(PlacementEvent.class).encode(placed())).isEqualTo(bySerde);
+    }
+
+    @Test
+    void resolvesAnEarlierVersionOfASchema() {
+        String current = SchemaBundle.events().current(ChunkPlaced.class).toString();
+        String earlier =
+                current.replaceFirst(
+                        "\"fields\":\\[", "$0{\"name\":\"removed\",\"type\":\"null\"},");
+        var codec =
+                new AvroCodec<>(ChunkPlaced.class, SchemaBundle.parse(List.of(earlier, current)));
+        byte[] bytes = codec.encode(placed());
+        ByteBuffer.wrap(bytes).putInt(1, SchemaBundle.idOf(new Schema.Parser().parse(earlier)));
+
+        assertThat(new EventSerde<>(codec).deserializer().deserialize("t", bytes))
+                .isEqualTo(placed());
     }
 
     @Test

@@ -21,7 +21,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Generates random record values, retrying when a constructor rejects them. */
-final class RandomRecords {
+public final class RandomRecords {
     private static final int ATTEMPTS_MAX = 3_000;
     private static final long[] NUMBERS = {0, 1, 2, 3, 63, 64, 127, 128, 8_191, 1 << 20, 1L << 40};
 
@@ -34,14 +34,14 @@ final class RandomRecords {
 
     private final Random random;
 
-    RandomRecords(Random random) {
+    public RandomRecords(Random random) {
         this.random = random;
     }
 
     /**
      * Returns a random instance of a record class, or of a record that a sealed interface permits.
      */
-    Object of(Class<?> type) {
+    public Object of(Class<?> type) {
         if (type == RedundancyScheme.class) { // random numbers rarely form a valid scheme
             return SCHEMES.get(random.nextInt(SCHEMES.size()));
         }

@@ -14,7 +14,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
-import org.apache.avro.specific.SpecificData;
+import org.apache.avro.SchemaParser;
+import org.apache.avro.generic.GenericData;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +24,18 @@ import org.junit.jupiter.api.Test;
  * line in the history, which {@code mvn -pl events test -Dschemas.accept=true} appends.
  */
 class SchemaHistoryTest {
+    /** The modules that have schemas. Each may use the types of those before it. */
+    private static final List<Path> MODULES =
+            Stream.of(
+                            "events",
+                            "placement-streams/client",
+                            "placement-streams/server",
+                            "repair-streams")
+                    .map(name -> Path.of("..", name))
+                    .toList();
+
+    private static final Path SOURCES = Path.of("src/main/avro");
+
     private static final Path HISTORY =
             Path.of("src/main/resources/io/cyxcloud/events/codec", SchemaBundle.HISTORY);
 
@@ -30,10 +43,17 @@ class SchemaHistoryTest {
     static void appendChangedSchemasIfAccepted() throws IOException {
         if (Boolean.getBoolean("schemas.accept")) {
             // An id ignores documentation and annotations, so such a change replaces its line.
-            Map<Integer, String> lines = new LinkedHashMap<>();
+            Map<Integer, Schema> lines = new LinkedHashMap<>();
             Stream.concat(history().schemas().stream(), current().values().stream())
-                    .forEach(schema -> lines.put(SchemaBundle.idOf(schema), schema.toString()));
-            Files.write(HISTORY, lines.values());
+                    .forEach(schema -> lines.put(SchemaBundle.idOf(schema), schema));
+            for (Path module : MODULES) {
+                Files.write(
+                        module.resolve(HISTORY),
+                        lines.values().stream()
+                                .filter(schema -> moduleOf(schema).equals(module))
+                                .map(Schema::toString)
+                                .toList());
+            }
         }
     }
 
@@ -46,7 +66,7 @@ class SchemaHistoryTest {
                 .allSatisfy((name, schema) ->
                         assertThat(latest.get(name))
                                 .as("latest version of %s; add it with -Dschemas.accept=true", name)
-                                .isEqualTo(schema));
+                                .hasToString(schema.toString()));
     }
 
     @Test
@@ -77,10 +97,10 @@ class SchemaHistoryTest {
     }
 
     @Test
-    void idsAreDistinctAndBundled() {
-        assertThat(SchemaBundle.events().size()).isGreaterThanOrEqualTo(current().size());
-        current()
-                .values()
+    void idsAreDistinctAndBundled() throws IOException {
+        assertThat(history().size()).isGreaterThanOrEqualTo(current().size());
+        current().values().stream()
+                .filter(schema -> moduleOf(schema).equals(MODULES.getFirst()))
                 .forEach(schema ->
                         assertThat(SchemaBundle.events().byId(SchemaBundle.idOf(schema)))
                                 .isEqualTo(schema));
@@ -105,24 +125,54 @@ class SchemaHistoryTest {
     }
 
     /** Returns the current record schemas by name. */
-    static Map<String, Schema> current() {
+    private static Map<String, Schema> current() throws IOException {
         Map<String, Schema> schemas = new TreeMap<>();
-        try (Stream<Path> files = Files.list(Path.of("src/main/avro"))) {
-            for (Path file : files.toList()) {
-                String name = file.getFileName().toString().replace(".avsc", "");
-                Class<?> generated = Class.forName("io.cyxcloud.events.avro." + name);
-                Schema schema = SpecificData.get().getSchema(generated);
-                if (schema.getType() == Schema.Type.RECORD) {
-                    schemas.put(name, schema);
+        SchemaParser parser = new SchemaParser();
+        for (Path module : MODULES) {
+            try (Stream<Path> files = Files.list(module.resolve(SOURCES))) {
+                for (Path file : files.toList()) {
+                    parser.parse(file);
                 }
             }
-        } catch (IOException | ClassNotFoundException e) {
-            throw new AssertionError(e);
+            for (Schema schema : parser.getParsedNamedSchemas()) {
+                if (schema.getType() == Schema.Type.RECORD) {
+                    useJavaStrings(schema);
+                    schemas.put(schema.getName(), schema);
+                }
+            }
         }
         return schemas;
     }
 
+    /** Makes Avro's readers return a {@link String} instead of their own type. */
+    private static void useJavaStrings(Schema schema) {
+        switch (schema.getType()) {
+            case RECORD -> schema.getFields().forEach(field -> useJavaStrings(field.schema()));
+            case UNION -> schema.getTypes().forEach(SchemaHistoryTest::useJavaStrings);
+            case ARRAY -> useJavaStrings(schema.getElementType());
+            case MAP -> {
+                GenericData.setStringType(schema, GenericData.StringType.String);
+                useJavaStrings(schema.getValueType());
+            }
+            case STRING -> GenericData.setStringType(schema, GenericData.StringType.String);
+            default -> {}
+        }
+    }
+
+    /** A schema whose source was removed stays in the history of the first module. */
+    private static Path moduleOf(Schema schema) {
+        Path source = SOURCES.resolve(schema.getName() + ".avsc");
+        return MODULES.stream()
+                .filter(module -> Files.exists(module.resolve(source)))
+                .findFirst()
+                .orElse(MODULES.getFirst());
+    }
+
     private static SchemaBundle history() throws IOException {
-        return SchemaBundle.parse(Files.readAllLines(HISTORY));
+        List<String> lines = new ArrayList<>();
+        for (Path module : MODULES) {
+            lines.addAll(Files.readAllLines(module.resolve(HISTORY)));
+        }
+        return SchemaBundle.parse(lines);
     }
 }

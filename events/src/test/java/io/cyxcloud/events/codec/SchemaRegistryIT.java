@@ -97,8 +97,7 @@ class SchemaRegistryIT {
         assertThat(external.getSchema().getName()).isEqualTo("QuorumSatisfied");
         assertThat(external.get("storedCount")).isEqualTo(11);
 
-        AvroCodec<ChunkEvent> codec =
-                new AvroCodec<>(ChunkEvent.class, "io.cyxcloud.events.avro", bundle);
+        AvroCodec<ChunkEvent> codec = new AvroCodec<>(ChunkEvent.class, bundle);
         byte[] newer = encodeWithNewerSchema(external);
         assertThatThrownBy(() -> codec.decode(newer)).isInstanceOf(UnknownSchemaException.class);
         bundle.setFallbackSources(List.of(registry));

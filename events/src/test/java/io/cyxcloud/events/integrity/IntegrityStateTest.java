@@ -24,7 +24,7 @@ class IntegrityStateTest {
                                 .alert()
                                 .orElseThrow()
                                 .message())
-                .contains("first", "cyxcloud log reconcile")
+                .contains("first", "cyxcloud recover")
                 .doesNotContain("second");
     }
 

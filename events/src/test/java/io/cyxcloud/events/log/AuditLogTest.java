@@ -27,7 +27,7 @@ class AuditLogTest {
 
     private static AuditedCall call(String name) {
         return new AuditedCall(
-                "id", name, "arn:" + name, "key", "session", "::1", "drain", "admin:DrainNode");
+                "id", name, "arn:" + name, "key", "session", "::1", "drain", "admin:DrainDisk");
     }
 
     @Test

@@ -3,40 +3,32 @@ package io.cyxcloud.cli;
 import io.cyxcloud.cli.billing.SettleCommand;
 import io.cyxcloud.cli.billing.UsageCommand;
 import io.cyxcloud.cli.doctor.DoctorCommand;
-import io.cyxcloud.cli.drill.DrCommand;
+import io.cyxcloud.cli.drill.DrillCommand;
 import io.cyxcloud.cli.help.CommandGroups;
 import io.cyxcloud.cli.help.CompletionCommand;
 import io.cyxcloud.cli.help.ManualCommand;
 import io.cyxcloud.cli.help.VersionCommand;
-import io.cyxcloud.cli.log.ClockCommand;
 import io.cyxcloud.cli.log.EventsCommand;
 import io.cyxcloud.cli.log.LogCommand;
 import io.cyxcloud.cli.log.QuarantineCommand;
-import io.cyxcloud.cli.log.ReplayCommand;
 import io.cyxcloud.cli.log.SchemasCommand;
-import io.cyxcloud.cli.log.StateCommand;
+import io.cyxcloud.cli.migrate.JobCommand;
 import io.cyxcloud.cli.migrate.MigrateCommand;
 import io.cyxcloud.cli.migrate.ReplicationCommand;
 import io.cyxcloud.cli.nodes.JoinTokenCommand;
 import io.cyxcloud.cli.nodes.MachineCommand;
-import io.cyxcloud.cli.nodes.NodeCommand;
 import io.cyxcloud.cli.nodes.RebalanceCommand;
 import io.cyxcloud.cli.nodes.StoreCommand;
 import io.cyxcloud.cli.objects.BucketsCommand;
-import io.cyxcloud.cli.objects.ErasuresCommand;
 import io.cyxcloud.cli.objects.HistoryCommand;
 import io.cyxcloud.cli.objects.ObjectsCommand;
+import io.cyxcloud.cli.objects.PurgesCommand;
+import io.cyxcloud.cli.recovery.RecoverCommand;
 import io.cyxcloud.cli.recovery.SalvageCommand;
 import io.cyxcloud.cli.recovery.VerifyCommand;
-import io.cyxcloud.cli.roles.BrokerCommand;
-import io.cyxcloud.cli.roles.ConsoleCommand;
 import io.cyxcloud.cli.roles.DevCommand;
-import io.cyxcloud.cli.roles.GatewayCommand;
-import io.cyxcloud.cli.roles.NotificationsCommand;
-import io.cyxcloud.cli.roles.PlacementCommand;
 import io.cyxcloud.cli.roles.ProjectionCommand;
-import io.cyxcloud.cli.roles.RelayCommand;
-import io.cyxcloud.cli.roles.RepairCommand;
+import io.cyxcloud.cli.roles.RoleCommand;
 import io.cyxcloud.cli.roles.ServerCommand;
 import io.cyxcloud.cli.setup.ConfigCommand;
 import io.cyxcloud.cli.setup.InitCommand;
@@ -60,9 +52,9 @@ import io.cyxcloud.cli.transfer.StatCommand;
 import io.cyxcloud.cli.users.UserCommand;
 import io.cyxcloud.events.log.ArchiveUnavailableException;
 import io.cyxcloud.events.log.LogGapException;
-import io.cyxcloud.server.config.ConfigException;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.process.ClassArchive;
+import io.cyxcloud.runtime.config.ConfigException;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.ClassArchive;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,41 +83,33 @@ public final class CyxCloud {
             List.of(
                     ServerCommand.class,
                     DevCommand.class,
-                    BrokerCommand.class,
-                    NodeCommand.class,
-                    RelayCommand.class,
-                    PlacementCommand.class,
-                    RepairCommand.class,
+                    RoleCommand.class,
                     RebalanceCommand.class,
                     JoinTokenCommand.class,
                     MachineCommand.class,
-                    GatewayCommand.class,
-                    ConsoleCommand.class,
                     ProjectionCommand.class,
-                    NotificationsCommand.class,
                     StatusCommand.class,
                     EventsCommand.class,
                     QuarantineCommand.class,
-                    ClockCommand.class,
                     ClassesCommand.class,
                     TopicsCommand.class,
                     SchemasCommand.class,
-                    StateCommand.class,
-                    ReplayCommand.class,
                     LogCommand.class,
-                    DrCommand.class,
+                    RecoverCommand.class,
+                    DrillCommand.class,
                     SalvageCommand.class,
                     BucketsCommand.class,
                     InitCommand.class,
                     ObjectsCommand.class,
                     HistoryCommand.class,
-                    ErasuresCommand.class,
+                    PurgesCommand.class,
                     ListCommand.class,
                     MakeBucketCommand.class,
                     CopyCommand.class,
                     MirrorCommand.class,
                     MigrateCommand.class,
                     ReplicationCommand.class,
+                    JobCommand.class,
                     RemoveCommand.class,
                     RemoveBucketCommand.class,
                     MoveCommand.class,

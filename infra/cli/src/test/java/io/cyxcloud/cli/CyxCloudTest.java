@@ -6,6 +6,7 @@ import io.cyxcloud.cli.help.CommandGroups;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -76,7 +77,7 @@ class CyxCloudTest {
 
     @Test
     void failurePrintsOneLineAndExitsWith1(@TempDir Path directory) {
-        assertThat(run("config", "check", directory.resolve("none").toString())).isEqualTo(1);
+        assertThat(run("config", "--check", directory.resolve("none").toString())).isEqualTo(1);
         assertThat(err.toString())
                 .startsWith("cyxcloud: ")
                 .contains("none cannot be read: no such file");
@@ -91,7 +92,7 @@ class CyxCloudTest {
 
     @Test
     void verbosePrintsStackTrace(@TempDir Path directory) {
-        run("config", "check", "--verbose", directory.resolve("none").toString());
+        run("config", "--verbose", "--check", directory.resolve("none").toString());
         assertThat(err.toString()).contains("\tat io.cyxcloud");
     }
 
@@ -104,10 +105,50 @@ class CyxCloudTest {
     }
 
     @Test
+    void recoverRejectsOptionsThatItWouldIgnore() {
+        assertThat(run("recover", "--damaged")).isEqualTo(1);
+        assertThat(run("recover", "--log=000001-a")).isEqualTo(1);
+        assertThat(run("recover", "--from=export", "--force")).isEqualTo(1);
+        assertThat(err.toString())
+                .contains("only to servers", "--log needs", "only to a running cluster");
+    }
+
+    @Test
+    void rejectsOptionsThatContradictEachOther() {
+        assertThat(
+                        List.of(
+                                "rebalance --pause --resume",
+                                "quarantine --ack cyx.placements/0/1",
+                                "store --check disk shard",
+                                "store disk --to file",
+                                "purges --timeout 1",
+                                "purges --now --json",
+                                "role janitor"))
+                .allMatch(line -> run(line.split(" ", -1)) == 2);
+        assertThat(run("machine", "drain", "m1-d1", "--to", "m1-d2")).isEqualTo(1);
+        assertThat(err.toString())
+                .contains("--ack cannot be combined with RECORD", "only to separate roles");
+    }
+
+    @Test
+    void separateMetadataRoleNeedsTheNumberOfDisks() {
+        assertThat(run("role", "metadata")).isEqualTo(1);
+        assertThat(err.toString()).contains("cluster.disksMin is not set");
+    }
+
+    @Test
     void reportsLocationWithoutExport(@TempDir Path directory) {
-        assertThat(run("log", "verify", "--from", directory.toString())).isEqualTo(1);
+        assertThat(
+                        run(
+                                "recover",
+                                "--dry-run",
+                                "--bootstrap=127.0.0.1:1",
+                                "--from",
+                                directory.toString()))
+                .isEqualTo(1);
         assertThat(err.toString()).contains("there is no log in " + directory);
-        assertThat(run("log", "verify", "--from", "s3:///x")).isEqualTo(1);
+        assertThat(run("recover", "--dry-run", "--bootstrap=127.0.0.1:1", "--from", "s3:///x"))
+                .isEqualTo(1);
         assertThat(err.toString()).contains("'s3:///x' has no bucket name");
     }
 
@@ -115,16 +156,16 @@ class CyxCloudTest {
     void listsCertificatesAsTextAndJson(@TempDir Path directory) {
         String pki = directory.resolve("pki").toString();
         assertThat(run("pki", "init", "--dir", pki)).isZero();
-        assertThat(run("pki", "issue", "--dir", pki, "--role", "node", "--name", "n1")).isZero();
+        assertThat(run("pki", "issue", "--dir", pki, "--role", "disk", "--name", "n1")).isZero();
         assertThat(run("pki", "list", "--dir", pki)).isZero();
-        assertThat(out.toString()).containsPattern("valid +20.* cyx://node/n1");
+        assertThat(out.toString()).containsPattern("valid +20.* cyx://disk/n1");
         assertThat(run("pki", "list", "--json", "--dir", pki)).isZero();
         assertThat(out.toString())
-                .containsPattern("\\{\"state\":\"valid\",.*\"holder\":\"cyx://node/n1\"}");
+                .containsPattern("\\{\"state\":\"valid\",.*\"holder\":\"cyx://disk/n1\"}");
     }
 
     private int run(String... arguments) {
-        CommandLine line = CyxCloud.commandLine();
+        CommandLine line = CyxCloud.commandLineFor(arguments);
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(err, true));
         return line.execute(arguments);

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.state.ChunkRow;
-import io.cyxcloud.events.state.RepairRow;
+import io.cyxcloud.placement.row.ChunkRow;
+import io.cyxcloud.repair.row.RepairRow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.cyxcloud.simulator;
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.state.ChunkRow;
+import io.cyxcloud.placement.row.ChunkRow;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.cyxcloud.simulator;
 
-import io.cyxcloud.events.state.ChunkRow;
-import io.cyxcloud.events.state.RepairRow;
+import io.cyxcloud.placement.row.ChunkRow;
+import io.cyxcloud.repair.row.RepairRow;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntFunction;

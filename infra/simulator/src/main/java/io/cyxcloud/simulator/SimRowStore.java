@@ -1,7 +1,7 @@
 package io.cyxcloud.simulator;
 
-import io.cyxcloud.events.state.ChunkRow;
-import io.cyxcloud.events.state.RepairRow;
+import io.cyxcloud.placement.row.ChunkRow;
+import io.cyxcloud.repair.row.RepairRow;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the rows that the production folds operate on, by chunk number. Not thread-safe. */

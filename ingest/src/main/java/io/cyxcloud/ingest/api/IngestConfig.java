@@ -3,7 +3,6 @@ package io.cyxcloud.ingest.api;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.ingest.core.ChunkPlan;
 import io.cyxcloud.ingest.core.ChunkSizing;
-import io.cyxcloud.ingest.core.StripeLayout;
 
 /**
  * The limits of a data path.
@@ -105,16 +104,6 @@ public record IngestConfig(
                 hedgeDelayMaxMs,
                 LEASE_MS_DEFAULT,
                 STALL_GRACE_MS_DEFAULT);
-    }
-
-    /**
-     * Returns the stripes in flight that fill the path to the nodes: its bandwidth-delay product,
-     * but at least two, so that one is in flight while the next is encoded.
-     */
-    public static int stripesInFlight(long bandwidthBytesPerSecond, long latencyMs) {
-        double bytes = bandwidthBytesPerSecond / 1000.0 * latencyMs;
-        return Math.clamp(
-                Math.round(bytes / StripeLayout.ONE_STRIPE_BYTES), 2, STRIPES_IN_FLIGHT_MAX);
     }
 
     private static void require(boolean condition, String name, long value, String expected) {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Finds the erasure coders available on this machine. Their ranking is based on measurements in
- * {@code docs/internals/decisions}. Thread-safe.
+ * Finds the erasure coders available on this machine. They are ranked by measured CPU time,
+ * compilation included. A calibration at startup would have to compile them all. Thread-safe.
  */
 public final class Coders {
     /**

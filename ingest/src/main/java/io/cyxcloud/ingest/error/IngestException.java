@@ -48,7 +48,7 @@ public final class IngestException extends RuntimeException {
     public static IngestException nodesFull(long fullCount) {
         return new IngestException(
                 Kind.STORAGE_FULL,
-                "The cluster's disks are full: %d storage nodes have no space.".formatted(fullCount)
+                "The cluster's disks are full: %d of them have no space.".formatted(fullCount)
                         + " Reads and deletes still work. Delete objects and run 'cyxcloud history"
                         + " trim' to free their space now, or add capacity.");
     }

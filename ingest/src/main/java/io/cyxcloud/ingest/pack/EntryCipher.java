@@ -5,6 +5,7 @@ import static io.cyxcloud.ingest.crypto.SegmentCipher.TAG_BYTES;
 
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.ingest.api.BodySource;
+import io.cyxcloud.ingest.core.ChunkGeometry;
 import io.cyxcloud.ingest.crypto.DataKey;
 import io.cyxcloud.ingest.crypto.SegmentCipher;
 import io.cyxcloud.ingest.read.ChunkPieces;
@@ -21,7 +22,6 @@ import java.nio.charset.StandardCharsets;
  * own data key ties the ciphertext to its version. Not thread-safe.
  */
 public final class EntryCipher {
-    private static final int ENCRYPTED_SEGMENT_BYTES = SEGMENT_BYTES + TAG_BYTES;
 
     private final SegmentCipher cipher;
     private final int lengthBytes;
@@ -45,15 +45,9 @@ public final class EntryCipher {
         return lengthBytes + Math.ceilDiv(lengthBytes, SEGMENT_BYTES) * TAG_BYTES;
     }
 
-    /** Returns the ciphertext offset of the segment that holds a plaintext byte. */
-    static int segmentOffset(int plainOffset) {
-        return plainOffset / SEGMENT_BYTES * ENCRYPTED_SEGMENT_BYTES;
-    }
-
     /** Returns the ciphertext length of the segments that hold a plaintext range. */
     int encryptedBytes(int from, int to) {
-        int end = segmentOffset(to - 1) + ENCRYPTED_SEGMENT_BYTES;
-        return Math.min(end, encryptedBytes(lengthBytes)) - segmentOffset(from);
+        return new ChunkGeometry(lengthBytes).encryptedTo(to) - ChunkGeometry.encryptedFrom(from);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.ingest.api.BodySink;
 import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.core.ChunkGeometry;
 import io.cyxcloud.ingest.crypto.DataKey;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.read.ChunkPieces;
@@ -57,7 +58,7 @@ final class EntryRead implements ChunkReader.Verifier<ByteBuf> {
     }
 
     private ByteBuf fetch() throws IOException {
-        int offset = body.offsetBytes() + EntryCipher.segmentOffset(from);
+        int offset = body.offsetBytes() + ChunkGeometry.encryptedFrom(from);
         int length = cipher.encryptedBytes(from, to);
         if (location == null) {
             PackNodes.Guess<NodeInfo> guess = parts.nodes().expected(body.pack(), body.shape());

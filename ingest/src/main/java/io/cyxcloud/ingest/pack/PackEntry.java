@@ -1,6 +1,7 @@
 package io.cyxcloud.ingest.pack;
 
 import io.cyxcloud.events.object.Encryption;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.PackLabel;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.netty.buffer.ByteBuf;
@@ -14,7 +15,7 @@ import java.util.Map;
  */
 public record PackEntry(PackLabel label, ByteBuf ciphertext) {
     /** The numbers, the nonce prefix, an SSE-C fingerprint and the Avro framing, rounded up. */
-    private static final int LABEL_FIXED_BYTES = 112;
+    private static final int LABEL_FIXED_BYTES = 115;
 
     /** The length prefix of an Avro string below 1 MiB. */
     private static final int TEXT_PREFIX_BYTES = 3;
@@ -36,9 +37,11 @@ public record PackEntry(PackLabel label, ByteBuf ciphertext) {
         if (origin == null) {
             return size;
         }
-        size += bytes(origin.bucket()) + bytes(origin.key()) + bytes(origin.storageClass());
-        size += bytes(origin.headers()) + bytes(origin.userMetadata()) + bytes(origin.tags());
-        if (origin.encryption() instanceof Encryption.KmsEncryption named) {
+        ObjectAttributes attributes = origin.attributes();
+        size += bytes(origin.bucket()) + bytes(origin.key()) + bytes(attributes.storageClass());
+        size += bytes(attributes.headers()) + bytes(attributes.userMetadata());
+        size += bytes(attributes.tags());
+        if (attributes.encryption() instanceof Encryption.KmsEncryption named) {
             size += bytes(named.name()) + bytes(named.context());
         }
         return size;

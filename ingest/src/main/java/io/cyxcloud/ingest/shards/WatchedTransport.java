@@ -163,7 +163,7 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
                 }
             });
         } catch (RuntimeException e) {
-            LOG.warn("failed to report unreachable nodes: {}", e.toString());
+            LOG.warn("failed to report unreachable disks: {}", e.toString());
         }
     }
 

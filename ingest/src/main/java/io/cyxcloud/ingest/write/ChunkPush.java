@@ -433,7 +433,7 @@ final class ChunkPush {
                             ? IngestException.nodesFull(fullCount)
                             : new IngestException(
                                     IngestException.Kind.TOO_FEW_NODES,
-                                    "%d of %d shards must be stored, only %d nodes accepted one"
+                                    "%d of %d shards must be stored, only %d disks accepted one"
                                             .formatted(quorum, pushes.length, liveCount)));
         }
     }

@@ -159,7 +159,7 @@ public final class PipelinedWriter implements StreamWriter {
             }
             throw new IngestException(
                     IngestException.Kind.TOO_FEW_NODES,
-                    "%d of %d shards must be stored, only %d nodes can accept one"
+                    "%d of %d shards must be stored, only %d disks can accept one"
                             .formatted(
                                     quorum,
                                     storageClass.scheme().totalShards(),

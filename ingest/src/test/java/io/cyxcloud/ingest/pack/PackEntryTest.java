@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.object.Encryption;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.PackLabel;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.value.Bytes;
@@ -36,15 +37,13 @@ class PackEntryTest {
                                 new Encryption.CustomerKeyEncryption(salt, salt),
                                 new Encryption.KmsEncryption(text, text, true))) {
                     var origin =
-                            new StreamOrigin(
+                            StreamOrigin.of(
                                     text,
                                     text,
-                                    null,
-                                    0,
-                                    Map.of(),
-                                    Map.of(text, text),
-                                    map,
-                                    encryption);
+                                    ObjectAttributes.DEFAULT
+                                            .withMetadata(Map.of(), Map.of(text, text))
+                                            .withTags(map)
+                                            .withEncryption(encryption));
                     assertCovered(new PackLabel(origin, key, 1, Long.MAX_VALUE));
                 }
             }

@@ -1,5 +1,7 @@
 package io.cyxcloud.perf.cluster;
 
+import io.cyxcloud.admin.status.ClusterStatusReader;
+import io.cyxcloud.admin.status.core.RedundancySummary;
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
@@ -12,16 +14,14 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.machine.core.DiskName;
 import io.cyxcloud.perf.s3.StoredObjects;
 import io.cyxcloud.placement.api.Metadata;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.ProcessContext;
-import io.cyxcloud.server.machine.core.DiskName;
-import io.cyxcloud.server.machine.run.LocalServer;
-import io.cyxcloud.server.status.ClusterStatusReader;
-import io.cyxcloud.server.status.core.RedundancySummary;
-import io.cyxcloud.server.wiring.PlacedChunkDirectory;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.wiring.PlacedChunkDirectory;
+import io.cyxcloud.server.machine.LocalServer;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -89,7 +89,7 @@ public final class BenchCluster implements AutoCloseable {
                         directory.resolve(datacenter),
                         diskCount,
                         "--join=@" + token,
-                        "--set=node.datacenter=" + datacenter));
+                        "--set=machine.datacenter=" + datacenter));
     }
 
     /** Returns the servers' processes, in the order in which they joined. */
@@ -150,16 +150,14 @@ public final class BenchCluster implements AutoCloseable {
     /** Returns the locations of all chunks ever placed. */
     public List<ChunkLocation> chunks() {
         Set<ChunkId> placed = new LinkedHashSet<>();
-        EventTail<?> tail = new EventTail<>(kafka(), Topics.PLACEMENTS, EventTail.From.BEGINNING);
-        try {
-            tail.drain((_, _, event) -> {
-                if (event instanceof ChunkPlaced chunk) {
-                    placed.add(chunk.chunk());
-                }
-            });
-        } finally {
-            tail.closeIdle();
-        }
+        EventTail.readAll(
+                kafka(),
+                Topics.PLACEMENTS,
+                (_, _, event) -> {
+                    if (event instanceof ChunkPlaced chunk) {
+                        placed.add(chunk.chunk());
+                    }
+                });
         ChunkDirectory locations = directory();
         List<ChunkLocation> found = new ArrayList<>();
         placed.forEach(chunk -> found.addAll(locations.locate(chunk.stream(), chunk.index(), 1)));

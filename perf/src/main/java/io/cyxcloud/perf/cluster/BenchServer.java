@@ -1,9 +1,9 @@
 package io.cyxcloud.perf.cluster;
 
-import io.cyxcloud.server.machine.disk.Disk;
-import io.cyxcloud.server.machine.run.MachineOptions;
-import io.cyxcloud.server.pki.RootCredentials;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.runtime.process.DirectoryTree;
+import io.cyxcloud.server.machine.MachineOptions;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.cyxcloud.perf.compare;
 
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -68,7 +68,8 @@ record Checkout(String name, Path home) implements Product {
     private boolean survivesMachineLoss(Path machine) throws IOException, InterruptedException {
         ProcessBuilder command = command(machine, "status", "--json");
         try (var status = new ServerProcess(name, command, machine.resolve("command"))) {
-            return status.awaitExit() == 0 && status.output().contains("\"hostLoss\":\"survived\"");
+            return status.awaitExit() == 0
+                    && status.output().contains("\"machineLoss\":\"survived\"");
         }
     }
 

@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 /**
  * Compares two products. Both servers run throughout, and each workload is a sequence of
  * alternating turns. From the first turn on, all CPU time of a server is either charged to one of
- * its own workloads or counted as idling (decision D195). Not thread-safe; an interrupt ends the
- * run and removes the servers.
+ * its own workloads or counted as idling. Not thread-safe; an interrupt ends the run and removes
+ * the servers.
  */
 final class ComparisonRun {
     /** Several passes, so that the JIT compiler sees the whole mix before the measurement. */

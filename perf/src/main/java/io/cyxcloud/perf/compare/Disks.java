@@ -2,8 +2,8 @@ package io.cyxcloud.perf.compare;
 
 import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.perf.cluster.ServerProcess;
-import io.cyxcloud.server.machine.run.MachineOptions;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.process.DirectoryTree;
+import io.cyxcloud.server.machine.MachineOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

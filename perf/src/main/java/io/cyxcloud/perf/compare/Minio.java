@@ -2,7 +2,7 @@ package io.cyxcloud.perf.compare;
 
 import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.perf.cluster.ServerProcess;
-import io.cyxcloud.server.machine.run.MachineOptions;
+import io.cyxcloud.server.machine.MachineOptions;
 import java.io.File;
 import java.io.IOException;
 import java.net.HttpURLConnection;

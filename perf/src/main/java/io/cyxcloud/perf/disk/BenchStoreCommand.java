@@ -1,8 +1,8 @@
 package io.cyxcloud.perf.disk;
 
 import io.cyxcloud.perf.measure.SizeConverter;
-import io.cyxcloud.server.config.ByteSize;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.config.ByteSize;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.cyxcloud.perf.disk;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.server.machine.run.MachineOptions;
-import io.cyxcloud.server.pki.CertificateAuthority;
+import io.cyxcloud.runtime.pki.CertificateAuthority;
+import io.cyxcloud.server.machine.MachineOptions;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.ShardClientConfig;
 import io.cyxcloud.shardstore.client.Transport;
@@ -39,7 +39,7 @@ final class NodeTarget implements StoreTarget {
         this.shards = new EngineShardHandler(engine.engine());
         CertificateAuthority authority =
                 CertificateAuthority.create(directory.resolve("pki"), Clock.systemUTC());
-        TlsFiles node = authority.issue(new PeerIdentity(PeerRole.NODE, "bench"), List.of());
+        TlsFiles node = authority.issue(new PeerIdentity(PeerRole.DISK, "bench"), List.of());
         TlsFiles gateway = authority.issue(new PeerIdentity(PeerRole.GATEWAY, "g"), List.of());
         this.at = new NodeEndpoint("127.0.0.1", MachineOptions.freePort());
         this.server =

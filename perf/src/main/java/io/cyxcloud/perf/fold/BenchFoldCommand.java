@@ -2,15 +2,15 @@ package io.cyxcloud.perf.fold;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.cyxcloud.events.codec.RecordMarker;
-import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.perf.measure.Median;
+import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.replay.ReplayedPartition;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;

@@ -1,12 +1,15 @@
 package io.cyxcloud.perf.fold;
 
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.BucketId;
@@ -72,15 +75,13 @@ final class SyntheticCommands {
     private ObjectVersion version(long atMs) {
         ObjectBody body = inlineBytes > 0 ? inline() : new Streamed(List.of(stream()));
         return new ObjectVersion(
-                new VersionId(id()),
-                body.lengthBytes(),
-                "9e107d9d372bb6826bd81d3542a419d6",
-                atMs,
-                "STANDARD",
-                Map.of("content-type", "application/octet-stream"),
-                Map.of(),
-                Map.of("CRC64NVME", "AAAAAAAAAAA="),
-                body);
+                new ObjectIdentity(new VersionId(id()), atMs),
+                ObjectContent.withoutParts(
+                        "9e107d9d372bb6826bd81d3542a419d6",
+                        Map.of("CRC64NVME", "AAAAAAAAAAA="),
+                        body),
+                ObjectAttributes.DEFAULT.withMetadata(
+                        Map.of("content-type", "application/octet-stream"), Map.of()));
     }
 
     private Inline inline() {

@@ -1,6 +1,6 @@
 package io.cyxcloud.perf.measure;
 
-import io.cyxcloud.server.config.ByteSize;
+import io.cyxcloud.runtime.config.ByteSize;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

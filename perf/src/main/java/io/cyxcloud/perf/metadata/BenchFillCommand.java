@@ -2,13 +2,14 @@ package io.cyxcloud.perf.metadata;
 
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -94,17 +95,10 @@ public final class BenchFillCommand implements Callable<Integer> {
                         new CommandId(UUID.randomUUID()),
                         bucket,
                         "%s-%09d".formatted(source, number),
-                        new ObjectVersion(
+                        original.withIdentity(
+                                new ObjectIdentity(
                                         new VersionId(UUID.randomUUID()),
-                                        original.sizeBytes(),
-                                        original.etag(),
-                                        System.currentTimeMillis(),
-                                        original.storageClass(),
-                                        original.headers(),
-                                        original.userMetadata(),
-                                        original.checksums(),
-                                        original.body())
-                                .withEncryption(original.encryption()),
+                                        System.currentTimeMillis())),
                         new WriteCondition.Always());
     }
 }

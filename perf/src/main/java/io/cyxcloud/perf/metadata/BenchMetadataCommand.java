@@ -1,10 +1,6 @@
 package io.cyxcloud.perf.metadata;
 
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
-import io.cyxcloud.events.query.BucketReply.BucketDone;
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.query.ObjectPage;
-import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.perf.cluster.BenchCluster;
@@ -14,7 +10,11 @@ import io.cyxcloud.perf.measure.Latencies;
 import io.cyxcloud.perf.measure.OpenLoopLoad;
 import io.cyxcloud.perf.measure.ProcessTable;
 import io.cyxcloud.placement.api.Metadata;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.placement.api.query.BucketReply.BucketDone;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ObjectPage;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectWritten;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

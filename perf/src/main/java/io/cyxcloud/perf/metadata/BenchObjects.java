@@ -1,8 +1,11 @@
 package io.cyxcloud.perf.metadata;
 
 import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.topic.RecordKeys;
@@ -65,15 +68,13 @@ final class BenchObjects {
                         nowMs + LEASE_MS);
         ObjectVersion version =
                 new ObjectVersion(
-                        new VersionId(UUID.randomUUID()),
-                        SIZE_BYTES,
-                        "d41d8cd98f00b204e9800998ecf8427e",
-                        nowMs,
-                        "STANDARD",
-                        Map.of("content-type", "application/octet-stream"),
-                        Map.of(),
-                        Map.of("CRC64NVME", "AAAAAAAAAAA="),
-                        new ObjectBody.Streamed(List.of(stream)));
+                        new ObjectIdentity(new VersionId(UUID.randomUUID()), nowMs),
+                        ObjectContent.withoutParts(
+                                "d41d8cd98f00b204e9800998ecf8427e",
+                                Map.of("CRC64NVME", "AAAAAAAAAAA="),
+                                new ObjectBody.Streamed(List.of(stream))),
+                        ObjectAttributes.DEFAULT.withMetadata(
+                                Map.of("content-type", "application/octet-stream"), Map.of()));
         return new CommitObject(
                 new CommandId(UUID.randomUUID()),
                 bucket,

@@ -2,12 +2,12 @@ package io.cyxcloud.perf.metadata;
 
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
-import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
 import java.nio.file.Path;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;

@@ -8,8 +8,8 @@ import io.cyxcloud.perf.cluster.BenchCluster;
 import io.cyxcloud.perf.measure.ProcessTable;
 import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.perf.s3.StoredObjects;
-import io.cyxcloud.server.config.ByteSize;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.config.ByteSize;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +87,7 @@ public final class BenchNodesCommand implements Callable<Integer> {
         Path directory = Files.createTempDirectory("cyxcloud-bench");
         String[] settings = {
             BenchCluster.NO_BACKUP,
-            "node.capacity=" + Math.max(1L << 30, data.bytes()),
+            "disk.capacity=" + Math.max(1L << 30, data.bytes()),
             "repair.grace=10s"
         };
         long startNs = System.nanoTime();

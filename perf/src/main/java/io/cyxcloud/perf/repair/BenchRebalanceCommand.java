@@ -9,8 +9,8 @@ import io.cyxcloud.perf.cluster.BenchCluster;
 import io.cyxcloud.perf.measure.OpenLoopLoad;
 import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.perf.s3.StoredObjects;
-import io.cyxcloud.server.config.ByteSize;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.config.ByteSize;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -81,14 +81,14 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
         Path directory = Files.createTempDirectory("cyxcloud-bench");
         String[] settings = {
             BenchCluster.NO_BACKUP,
-            "node.capacity=" + data.bytes() / 4, // Each node holds about a tenth of the data.
+            "disk.capacity=" + data.bytes() / 4, // Each node holds about a tenth of the data.
             "repair.rebalanceBytesPerHour=" + budget.bytes()
         };
         try (BenchCluster cluster = new BenchCluster(directory, NODES - 2, settings)) {
             try (StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
                 objects.store(objectCount());
             }
-            cluster.run("rebalance", "pause");
+            cluster.run("rebalance", "--pause");
             cluster.restart(NODES);
             try (StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
                 measure(cluster, objects);
@@ -105,10 +105,10 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
         var _ = load(objects);
 
         Phase before = load(objects);
-        cluster.run("rebalance", "resume");
+        cluster.run("rebalance", "--resume");
         Phase burst = load(objects);
         Phase steady = load(objects);
-        cluster.run("rebalance", "pause");
+        cluster.run("rebalance", "--pause");
         Phase after = load(objects);
 
         print("before", before, 0);

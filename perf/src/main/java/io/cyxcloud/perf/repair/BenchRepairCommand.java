@@ -13,8 +13,8 @@ import io.cyxcloud.perf.cluster.BenchCluster;
 import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.perf.s3.StoredObjects;
-import io.cyxcloud.server.config.ByteSize;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.config.ByteSize;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +84,7 @@ public final class BenchRepairCommand implements Callable<Integer> {
                 StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
             objects.store(Math.max(1, data.bytes() / OBJECT_BYTES));
             cluster.awaitDegraded(0);
-            cluster.run("rebalance", "pause");
+            cluster.run("rebalance", "--pause");
             int victim = BenchServer.FIRST_PLAIN_DISK;
             for (int round = 0; round < rounds; round++) {
                 RebuildRate automatic = measureAutomaticRepair(cluster, victim++);

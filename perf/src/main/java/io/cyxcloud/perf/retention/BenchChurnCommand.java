@@ -4,8 +4,8 @@ import io.cyxcloud.perf.cluster.BenchCluster;
 import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.perf.measure.OpenLoopLoad;
 import io.cyxcloud.perf.s3.StoredObjects;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -111,7 +111,7 @@ public final class BenchChurnCommand implements Callable<Integer> {
         String window = seconds + "s";
         String tenth = seconds * 100 + "ms";
         return new String[] {
-            "placement.horizon=" + window,
+            "history.window=" + window,
             "kafka.transientSize=2MiB",
             "log.retention=" + window,
             "log.archiveRetention=" + window,

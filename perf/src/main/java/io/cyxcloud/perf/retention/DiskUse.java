@@ -2,7 +2,7 @@ package io.cyxcloud.perf.retention;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.machine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

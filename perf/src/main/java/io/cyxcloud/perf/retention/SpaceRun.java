@@ -1,13 +1,13 @@
 package io.cyxcloud.perf.retention;
 
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.query.ListedObject;
-import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.perf.cluster.BenchCluster;
 import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.perf.s3.StoredObjects;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ListedObject;
+import io.cyxcloud.placement.api.query.ObjectPage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 
 /**
  * The two phases of {@code bench space}. The cluster is restarted between them, because the short
- * retention that frees the disks quickly would rewrite the checkpoint all through the load (D287).
- * Not thread-safe.
+ * retention that frees the disks quickly would rewrite the checkpoint all through the load. Not
+ * thread-safe.
  */
 final class SpaceRun {
     static final int OBJECT_BYTES = 4 << 10;
@@ -126,8 +126,8 @@ final class SpaceRun {
         String[] settings = {
             "ingest.packAfter=5s",
             "ingest.packEvery=5s",
-            "placement.horizon=10s",
-            "placement.sessionTimeout=30s",
+            "history.window=10s",
+            "metadata.sessionTimeout=30s",
             retention
         };
         return retries.call(

@@ -2,7 +2,7 @@ package io.cyxcloud.perf.s3;
 
 import io.cyxcloud.perf.measure.ServerCpu;
 import io.cyxcloud.perf.measure.SizeConverter;
-import io.cyxcloud.server.config.ByteSize;
+import io.cyxcloud.runtime.config.ByteSize;
 import java.io.Console;
 import java.io.IOException;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.cyxcloud.perf.s3;
 
-import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

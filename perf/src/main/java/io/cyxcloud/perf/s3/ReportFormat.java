@@ -2,7 +2,7 @@ package io.cyxcloud.perf.s3;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cyxcloud.events.json.Json;
-import io.cyxcloud.server.config.ByteSize;
+import io.cyxcloud.runtime.config.ByteSize;
 import java.util.Formatter;
 import java.util.LinkedHashMap;
 import java.util.Locale;

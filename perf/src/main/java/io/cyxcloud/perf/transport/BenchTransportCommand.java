@@ -1,9 +1,9 @@
 package io.cyxcloud.perf.transport;
 
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.server.config.ByteSize;
-import io.cyxcloud.server.pki.CertificateAuthority;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.config.ByteSize;
+import io.cyxcloud.runtime.pki.CertificateAuthority;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.shardstore.client.Transport;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
@@ -96,7 +96,7 @@ public final class BenchTransportCommand implements Callable<Integer> {
         try {
             CertificateAuthority authority =
                     CertificateAuthority.create(directory, Clock.systemUTC());
-            TlsFiles node = issue(authority, PeerRole.NODE, ShardLoad.NODE.value());
+            TlsFiles node = issue(authority, PeerRole.DISK, ShardLoad.NODE.value());
             TlsFiles gateway = issue(authority, PeerRole.GATEWAY, "bench");
             for (Load each : loads) {
                 try (TransportLoad load = open(each, plan.sizeBytes(), node, gateway)) {

@@ -7,7 +7,7 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.server.machine.run.MachineOptions;
+import io.cyxcloud.server.machine.MachineOptions;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.ShardClientConfig;
 import io.cyxcloud.shardstore.client.Transport;

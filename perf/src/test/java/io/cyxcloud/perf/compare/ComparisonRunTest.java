@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** Runs comparisons of checkouts whose launchers are scripts that point to fake servers. */
+@Tag("long")
 class ComparisonRunTest {
     private static final Workload PUT = Workload.of("put-1kib-x8");
     private static final Workload GET = Workload.of("get-1kib-x8");
@@ -35,7 +37,7 @@ class ComparisonRunTest {
             #!/bin/sh
             home=$(dirname "$0")
             echo "$@" >>"$home/arguments"
-            [ "$1" = server ] || exec echo '{"hostLoss":"survived"}'
+            [ "$1" = server ] || exec echo '{"machineLoss":"survived"}'
             printf 'aws_access_key_id = key\\naws_secret_access_key = secret\\n' >credentials
             (exec sleep 600) &
             echo $! >>"$home/pids"

@@ -8,10 +8,12 @@ import io.cyxcloud.events.json.Json;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** Tests the command's output, not its speed, with measurements of a few milliseconds. */
+@Tag("long")
 class BenchKernelsCommandTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();

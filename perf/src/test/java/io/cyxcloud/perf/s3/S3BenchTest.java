@@ -15,12 +15,14 @@ import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
+@Tag("long")
 class S3BenchTest {
     private static final AwsCredentials CREDENTIALS = AwsBasicCredentials.create("key", "secret");
     private final ServerCpu elsewhere = new ServerCpu(List.of(), "elsewhere");

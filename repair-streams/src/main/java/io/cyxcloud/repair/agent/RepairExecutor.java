@@ -123,7 +123,7 @@ public final class RepairExecutor {
                                                 failed(
                                                         command,
                                                         target,
-                                                        "the target node is not in the cluster"
+                                                        "the target disk is not in the cluster"
                                                                 + " map")));
             }
         }

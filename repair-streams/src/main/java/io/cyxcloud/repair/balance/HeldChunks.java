@@ -1,10 +1,10 @@
 package io.cyxcloud.repair.balance;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
-import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.MetadataResponse.HeldShardsResponse;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.cyxcloud.repair.balance;
 
-import io.cyxcloud.events.query.HeldShard;
-import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.placement.api.query.MetadataResponse.HeldShardsResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -3,12 +3,12 @@ package io.cyxcloud.repair.balance;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
 import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.state.ShardMove;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.placement.api.row.ShardMove;
 import io.cyxcloud.repair.core.RepairCluster;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
 import io.cyxcloud.repair.core.balance.ClusterBalance;
@@ -182,7 +182,7 @@ final class Rebalancer {
         skewed = limits.isSkewed(skewed, balance.skew());
         if (skewed != wasSkewed) {
             LOG.info(
-                    "nodes are {}: cluster utilization {}, skew {}",
+                    "disks are {}: cluster utilization {}, skew {}",
                     skewed ? "unbalanced" : "balanced",
                     balance.clusterUtilization(),
                     balance.skew());
@@ -306,7 +306,7 @@ final class Rebalancer {
         switch (moves.update(chunk, chunks.locate(chunk), nowMs)) {
             case IN_FLIGHT, ENDED -> {}
             case TIMED_OUT -> {
-                LOG.warn("{} timed out; the shard stays on its current node", move);
+                LOG.warn("{} timed out; the shard stays on its current disk", move);
                 orders.accept(
                         new ShardMoveRequested(
                                 new ShardId(chunk, move.index()),

@@ -29,9 +29,10 @@ public record RepairBudget(
      * About 50 repairs of 4 MiB chunks or 7 of 32 MiB, which keeps agents busy while outcomes are
      * in transit. Each agent bounds its own concurrency.
      */
-    public static final RepairBudget DEFAULT =
-            new RepairBudget(64, 16, 256L << 20, 64L << 20, 128L << 20);
+    public static final RepairBudget DEFAULT = of(64, 128L << 20);
 
+    private static final long BYTES_PER_REPAIR = 4L << 20;
+    private static final int NODE_DIVISOR = 4;
     private static final int EIGHTHS = 8;
 
     /**
@@ -58,6 +59,17 @@ public record RepairBudget(
     public RepairBudget(
             int repairsMax, int repairsPerNodeMax, long bytesMax, long bytesPerNodeMax) {
         this(repairsMax, repairsPerNodeMax, bytesMax, bytesPerNodeMax, Long.MAX_VALUE);
+    }
+
+    /** Returns a budget of 4 MiB per repair, of which one node may receive a quarter. */
+    public static RepairBudget of(int repairsMax, long bytesPerLinkMax) {
+        long bytesMax = repairsMax * BYTES_PER_REPAIR;
+        return new RepairBudget(
+                repairsMax,
+                Math.ceilDiv(repairsMax, NODE_DIVISOR),
+                bytesMax,
+                bytesMax / NODE_DIVISOR,
+                bytesPerLinkMax);
     }
 
     /**

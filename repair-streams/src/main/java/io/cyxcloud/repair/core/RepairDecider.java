@@ -5,13 +5,13 @@ import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.ShardTarget;
-import io.cyxcloud.events.state.RepairRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.repair.core.RepairDecision.Idle;
 import io.cyxcloud.repair.core.RepairDecision.IdleReason;
 import io.cyxcloud.repair.core.RepairDecision.Send;
 import io.cyxcloud.repair.core.RepairDecision.Wait;
+import io.cyxcloud.repair.row.RepairRow;
 import java.util.List;
 
 /**
@@ -105,7 +105,7 @@ public final class RepairDecider {
                         .filter(holder -> row.draining().contains(holder.index()))
                         .anyMatch(holder -> cluster.successor(holder.node()).isPresent());
         if (isReplaced) {
-            return "on a node that is being replaced";
+            return "on a disk that is being replaced";
         }
         boolean isDrained =
                 row.layout().holders().stream()
@@ -114,7 +114,7 @@ public final class RepairDecider {
                                 cluster.node(holder.node())
                                         .filter(NodeInfo::isDraining)
                                         .isPresent());
-        return isDrained ? "on draining nodes only" : "rebalancing move";
+        return isDrained ? "on draining disks only" : "rebalancing move";
     }
 
     /** Returns the missing shards that no returning node can bring back. */

@@ -1,7 +1,7 @@
 package io.cyxcloud.repair.core;
 
-import io.cyxcloud.events.state.RepairRow;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.repair.row.RepairRow;
 import java.util.BitSet;
 
 /** How soon a chunk must be repaired, based on its available shards. Most urgent first. */

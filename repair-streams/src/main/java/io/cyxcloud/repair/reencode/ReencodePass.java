@@ -1,9 +1,6 @@
 package io.cyxcloud.repair.reencode;
 
 import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.query.ChunkCoding;
-import io.cyxcloud.events.query.ChunkCount;
-import io.cyxcloud.events.query.MetadataResponse.CodedStreamsResponse;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
@@ -12,6 +9,9 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.ChunkCoding;
+import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.api.query.MetadataResponse.CodedStreamsResponse;
 import io.cyxcloud.placement.selection.core.StoredSchemes;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 import io.cyxcloud.repair.core.reencode.ReencodeLimits;

@@ -3,10 +3,10 @@ package io.cyxcloud.repair.streams;
 import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.log.OnDemandPunctuator;
 import io.cyxcloud.events.repair.RepairCommand;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent;
-import io.cyxcloud.events.state.RepairRow;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
@@ -23,14 +23,13 @@ import io.cyxcloud.repair.core.RepairLimits;
 import io.cyxcloud.repair.core.RepairLoad;
 import io.cyxcloud.repair.core.TaskRepairLoad;
 import io.cyxcloud.repair.core.Urgency;
+import io.cyxcloud.repair.row.RepairRow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Bytes;
-import org.apache.kafka.streams.processor.Cancellable;
-import org.apache.kafka.streams.processor.PunctuationType;
 import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
@@ -73,8 +72,8 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
 
     private long rowCount;
 
-    /** Null while the table is empty, because Kafka Streams commits after every punctuation. */
-    private @Nullable Cancellable ticks;
+    /** Runs only while the table has rows. */
+    private OnDemandPunctuator ticks;
 
     @SuppressWarnings("NullAway.Init") // init() runs before process()
     RepairProcessor(
@@ -99,7 +98,10 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         cluster = RepairCluster.over(map.get());
         // the same instance is initialized again after an aborted transaction
         releaseReservations();
-        stopTicks();
+        if (ticks != null) {
+            ticks.cancel();
+        }
+        ticks = new OnDemandPunctuator(taskContext, TICK, this::tick);
         rowCount = 0;
         wakeFrom = RepairTable.FIRST; // The map may have changed while no task ran.
         table.forEach((chunk, row) -> resume(chunk, row, taskContext.currentSystemTimeMs()));
@@ -107,15 +109,8 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
 
     private void countRows(int change) {
         rowCount += change;
-        if (rowCount > 0 && ticks == null) {
-            ticks = context.schedule(TICK, PunctuationType.WALL_CLOCK_TIME, this::tick);
-        }
-    }
-
-    private void stopTicks() {
-        if (ticks != null) {
-            ticks.cancel();
-            ticks = null;
+        if (rowCount > 0) {
+            ticks.wake();
         }
     }
 
@@ -188,7 +183,8 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         }
     }
 
-    private void tick(long nowMs) {
+    /** Returns whether rows remain. */
+    private boolean tick(long nowMs) {
         ClusterMap now = map.get();
         if (now.epoch() != cluster.epoch()) {
             RepairCluster next = RepairCluster.over(now);
@@ -204,9 +200,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         }
         expireLeases(nowMs); // first, because expired commands may hold the whole budget
         scheduleDue(nowMs, DECISIONS_PER_TICK_MAX);
-        if (rowCount == 0) {
-            stopTicks();
-        }
+        return rowCount > 0;
     }
 
     /**

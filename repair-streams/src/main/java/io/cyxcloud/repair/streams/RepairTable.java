@@ -1,11 +1,11 @@
 package io.cyxcloud.repair.streams;
 
 import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.state.RepairRow;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.repair.core.Urgency;
+import io.cyxcloud.repair.row.RepairRow;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

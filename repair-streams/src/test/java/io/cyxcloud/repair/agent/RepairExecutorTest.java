@@ -130,7 +130,7 @@ class RepairExecutorTest {
         assertThat(outcomes.subList(0, 3))
                 .extracting(outcome -> ((RepairFailed) outcome).reason())
                 .containsExactly(
-                        "9 of 14", "disk full", "the target node is not in the cluster map");
+                        "9 of 14", "disk full", "the target disk is not in the cluster map");
         assertThat(outcomes.subList(0, 3))
                 .extracting(outcome -> ((RepairFailed) outcome).attempt())
                 .containsOnly(2);

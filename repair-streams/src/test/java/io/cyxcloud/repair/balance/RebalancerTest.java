@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.query.HeldShard;
-import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeEndpoint;
@@ -21,6 +20,7 @@ import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.api.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.placement.selection.core.Placement;
 import io.cyxcloud.placement.selection.core.PlacementChoice.Chosen;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
@@ -342,7 +342,7 @@ class RebalancerTest {
                 .singleElement()
                 .satisfies(order -> {
                     assertThat(number(order.chunk())).isEqualTo(77);
-                    assertThat(order.reason()).contains("one node");
+                    assertThat(order.reason()).contains("one disk");
                 });
     }
 

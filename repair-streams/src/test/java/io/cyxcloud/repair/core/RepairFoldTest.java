@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkDegraded;
 import io.cyxcloud.events.chunk.ChunkLayout;
-import io.cyxcloud.events.state.RepairRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.repair.row.RepairRow;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;

@@ -9,7 +9,7 @@ import io.cyxcloud.events.settlement.SettlementEvent.PaymentVoided;
 import io.cyxcloud.events.settlement.SettlementEvent.PayoutPlanned;
 import io.cyxcloud.events.settlement.SignedPayment;
 import io.cyxcloud.events.usage.Day;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.settlement.SettlementEvent;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 

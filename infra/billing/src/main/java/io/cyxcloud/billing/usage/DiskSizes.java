@@ -2,7 +2,7 @@ package io.cyxcloud.billing.usage;
 
 import io.cyxcloud.billing.usage.core.SizeStore;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

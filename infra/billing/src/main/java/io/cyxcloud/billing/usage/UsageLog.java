@@ -16,7 +16,7 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topic.TopicRetention;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.usage.Day;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

@@ -15,7 +15,7 @@ import io.cyxcloud.events.usage.UsageEvent;
 import io.cyxcloud.events.usage.UsageEvent.DayClosed;
 import io.cyxcloud.events.usage.UsageEvent.UsageRecorded;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.time.YearMonth;
 import java.util.Collections;
@@ -50,11 +50,7 @@ public final class UsageStatements {
         EventTail<UsageEvent> tail =
                 new EventTail<>(kafka, Topics.USAGE_EVENTS, EventTail.From.BEGINNING)
                         .requireComplete();
-        try {
-            tail.drain((_, _, event) -> days.apply(event));
-        } finally {
-            tail.closeIdle();
-        }
+        tail.drainAndClose((_, _, event) -> days.apply(event));
         return days;
     }
 

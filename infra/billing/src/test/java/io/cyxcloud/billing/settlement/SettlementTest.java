@@ -7,7 +7,7 @@ import io.cyxcloud.events.settlement.SettlementEvent;
 import io.cyxcloud.events.settlement.SettlementEvent.PayoutPlanned;
 import io.cyxcloud.events.settlement.Transfer;
 import io.cyxcloud.events.usage.Day;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.testkit.Seeds;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -10,7 +10,7 @@ import io.cyxcloud.events.settlement.SettlementEvent;
 import io.cyxcloud.events.settlement.SettlementEvent.PayoutPlanned;
 import io.cyxcloud.events.settlement.Transfer;
 import io.cyxcloud.events.usage.Day;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -33,7 +33,7 @@ import software.sava.core.accounts.Signer;
         named = "litesvm.home",
         matches = ".+",
         disabledReason =
-                "it downloads 46 MB and needs Node.js 20: mvn verify -Psolana -pl infra -am")
+                "it downloads 46 MB and needs Node.js 20: mvn verify -Psolana -pl infra/billing -am")
 class SolanaVmIT {
     private static final String MACHINE = "litesvm@1.6.0";
 

@@ -15,9 +15,9 @@ import io.cyxcloud.events.settlement.SettlementEvent.PayoutPlanned;
 import io.cyxcloud.events.settlement.Transfer;
 import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.Day;
-import io.cyxcloud.server.context.LogHistory;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.runtime.context.LogHistory;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.json.EventJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
@@ -46,12 +46,12 @@ import software.sava.core.accounts.Signer;
 /** Pays node operators for one day of usage. */
 @Command(
         name = "settle",
-        description = "Pay node operators for a closed day.",
+        description = "Pay disk operators for a closed day.",
         footer = {
             "Without --rpc, only prints the amounts that would be paid.",
             "A day is never paid twice. If a run is interrupted, run it again: it resumes with the"
                     + " original amounts.",
-            "The --wallets file has one line per node: 'NODE ADDRESS', or 'NODE -' for a node that"
+            "The --wallets file has one line per disk: 'DISK ADDRESS', or 'DISK -' for a disk that"
                     + " is not paid.",
             "Examples:",
             "  cyxcloud settle 2026-12-20 --wallets wallets --gib-hour 13 --gib-out 5000",
@@ -86,7 +86,7 @@ public final class SettleCommand implements Callable<Integer> {
             names = "--wallets",
             required = true,
             paramLabel = "FILE",
-            description = "File that maps nodes to wallet addresses.")
+            description = "File that maps disks to wallet addresses.")
     private Path wallets;
 
     @Option(
@@ -186,7 +186,7 @@ public final class SettleCommand implements Callable<Integer> {
             String[] words = line.strip().split("\\s+", -1);
             if (words.length != 2) {
                 throw new OperatorException(
-                        wallets + ": '" + line + "': expected a node and its operator's address");
+                        wallets + ": '" + line + "': expected a disk and its operator's address");
             }
             known.put(words[0], words[1].equals(NO_WALLET) ? NO_WALLET : address(words[1]));
         }

@@ -6,7 +6,6 @@ import io.cyxcloud.billing.usage.core.DayRange;
 import io.cyxcloud.billing.usage.core.StatementMatch;
 import io.cyxcloud.billing.usage.core.UsageStatement;
 import io.cyxcloud.cli.options.BrokerOptions;
-import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -15,9 +14,9 @@ import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.events.usage.UsageEvent.DayClosed;
-import io.cyxcloud.server.context.LogHistory;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.runtime.context.LogHistory;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.DateTimeException;
@@ -41,14 +40,14 @@ import picocli.CommandLine.Spec;
 /** Reports the monthly usage of tenants and nodes. */
 @Command(
         name = "usage",
-        description = "Show the monthly usage of tenants and nodes.",
+        description = "Show the monthly usage of tenants and disks.",
         synopsisSubcommandLabel = "[COMMAND]",
         footer = {
             "Includes only the days closed by 'usage close'. A tenant is a user that owns buckets.",
             "Examples:",
             "  cyxcloud usage --month 2026-12",
             "  cyxcloud usage --tenant alice --csv",
-            "  cyxcloud usage --node dc1-n1 --open"
+            "  cyxcloud usage --disk dc1-n1 --open"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class UsageCommand implements Callable<Integer> {
@@ -63,9 +62,9 @@ public final class UsageCommand implements Callable<Integer> {
         private @Nullable String tenant;
 
         @Option(
-                names = "--node",
-                paramLabel = "NODE",
-                description = "Show only this node's usage, by day.")
+                names = "--disk",
+                paramLabel = "DISK",
+                description = "Show only this disk's usage, by day.")
         private @Nullable String node;
     }
 
@@ -155,17 +154,14 @@ public final class UsageCommand implements Callable<Integer> {
     /** Returns user names by owner id, including deleted users. */
     private static Map<String, String> userNames(KafkaAccess kafka) {
         Map<String, String> names = new HashMap<>(Map.of(RootCredentials.OWNER_ID, ROOT));
-        EventTail<IdentityEvent> tail =
-                new EventTail<>(kafka, Topics.IDENTITY_EVENTS, EventTail.From.BEGINNING);
-        try {
-            tail.drain((_, _, event) -> {
-                if (event instanceof UserCreated created) {
-                    names.put(created.ownerId(), created.name());
-                }
-            });
-        } finally {
-            tail.closeIdle();
-        }
+        EventTail.readAll(
+                kafka,
+                Topics.IDENTITY_EVENTS,
+                (_, _, event) -> {
+                    if (event instanceof UserCreated created) {
+                        names.put(created.ownerId(), created.name());
+                    }
+                });
         return names;
     }
 

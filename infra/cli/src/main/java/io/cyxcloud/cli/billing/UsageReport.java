@@ -4,7 +4,7 @@ import io.cyxcloud.billing.usage.core.UsageStatement;
 import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.Day;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.runtime.json.EventJson;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;

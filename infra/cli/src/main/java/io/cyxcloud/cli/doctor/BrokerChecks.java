@@ -9,9 +9,9 @@ import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.server.broker.AdminFutures;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.log.AdminFutures;
+import io.cyxcloud.runtime.log.BrokerLink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +68,7 @@ public final class BrokerChecks {
                             "brokers",
                             "no response from %s: %s"
                                     .formatted(kafka.bootstrapServers(), e.getMessage()),
-                            "start a broker ('cyxcloud broker', 'cyxcloud server'), or correct kafka.bootstrapServers and tls.* (for an external Kafka, security.protocol in kafka.properties)"));
+                            "start a broker ('cyxcloud role broker', 'cyxcloud server'), or correct kafka.bootstrapServers and tls.* (for an external Kafka, security.protocol in kafka.properties)"));
         }
         return found;
     }

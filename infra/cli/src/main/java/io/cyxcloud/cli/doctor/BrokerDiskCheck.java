@@ -1,9 +1,9 @@
 package io.cyxcloud.cli.doctor;
 
 import io.cyxcloud.events.log.LogUnavailableException;
-import io.cyxcloud.server.broker.BrokerDisk;
-import io.cyxcloud.server.broker.BrokerDisks;
-import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.machine.log.BrokerDisks;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.log.BrokerDisk;
 import java.util.List;
 
 /** Checks the free space on the brokers' disks, as the brokers report it. Blocking. */

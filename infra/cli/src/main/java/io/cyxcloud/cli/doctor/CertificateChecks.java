@@ -1,7 +1,7 @@
 package io.cyxcloud.cli.doctor;
 
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.pki.PemFiles;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.pki.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.cyxcloud.cli.doctor;
 
 import io.cyxcloud.cli.doctor.Diagnosis.Grade;
 import io.cyxcloud.cli.options.BrokerOptions;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.json.EventJson;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package io.cyxcloud.cli.doctor;
 
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.topic.TopicPrefix;
-import io.cyxcloud.server.broker.AdminFutures;
+import io.cyxcloud.runtime.log.AdminFutures;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

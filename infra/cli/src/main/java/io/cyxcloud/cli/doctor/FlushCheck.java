@@ -1,6 +1,6 @@
 package io.cyxcloud.cli.doctor;
 
-import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.machine.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package io.cyxcloud.cli.doctor;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.runtime.config.CyxConfig;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.FileStore;
@@ -46,11 +46,10 @@ public final class MachineChecks {
     public static List<Path> directories(CyxConfig config) {
         return Stream.concat(
                         Stream.of(
-                                config.broker().dataDir(),
-                                config.node().dataDir(),
-                                config.placement().dataDir(),
-                                config.repair().dataDir()),
-                        config.node().dataDirs().stream().map(Path::of))
+                                config.machine().brokerDir(),
+                                config.machine().metadataDir(),
+                                config.machine().repairDir()),
+                        config.diskDirs().stream())
                 .toList();
     }
 
@@ -106,7 +105,7 @@ public final class MachineChecks {
                         directory,
                         freeBytes / GIB,
                         totalBytes / GIB);
-        String advice = "free disk space, or add nodes and brokers with their own disks";
+        String advice = "free disk space, or add disks";
         if (freeBytes < FREE_BYTES_MIN) {
             return Diagnosis.problem("disk", finding, advice);
         }

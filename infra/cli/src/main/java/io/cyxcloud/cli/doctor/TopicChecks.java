@@ -4,10 +4,10 @@ import io.cyxcloud.cli.doctor.Diagnosis.Grade;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.server.broker.AdminFutures;
-import io.cyxcloud.server.broker.RequiredTopic;
-import io.cyxcloud.server.broker.TopicDefinition;
-import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.log.AdminFutures;
+import io.cyxcloud.runtime.log.RequiredTopic;
+import io.cyxcloud.runtime.log.TopicDefinition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -43,7 +43,7 @@ final class TopicChecks {
             return List.of(
                     Diagnosis.problem(
                             "topics",
-                            "a log import is running or was interrupted",
+                            "a recovery of the log is running or was interrupted",
                             "if no import is running: " + TopicDefinition.RETRY_IMPORT_ADVICE));
         }
         List<String> missing =
@@ -106,7 +106,7 @@ final class TopicChecks {
         Map<String, String> expected = new HashMap<>(TopicDefinition.settings(topic, replicas));
         ConfigEntry minInSync = config.get("min.insync.replicas");
         if (minInSync != null && String.valueOf(replicas).equals(minInSync.value())) {
-            expected.remove(minInSync.name()); // two machines need all three replicas (D237)
+            expected.remove(minInSync.name()); // two machines need all three replicas
         }
         List<Diagnosis> found = compare(topic.name(), expected, config);
         ConfigEntry size = config.get(TopicDefinition.RETENTION_BYTES);

@@ -1,35 +1,38 @@
 package io.cyxcloud.cli.drill;
 
+import io.cyxcloud.backup.checkpoint.CheckpointClient;
+import io.cyxcloud.backup.checkpoint.ExportSession;
+import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.Checkpoints;
+import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.format.ManifestChain;
+import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogReader;
-import io.cyxcloud.events.query.AppliedPosition;
-import io.cyxcloud.events.query.PartitionDigest;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.placement.api.query.AppliedPosition;
+import io.cyxcloud.placement.api.query.PartitionDigest;
 import io.cyxcloud.placement.replay.Replay;
 import io.cyxcloud.placement.replay.ReplayEnd;
 import io.cyxcloud.placement.replay.ReplayStart;
 import io.cyxcloud.placement.runtime.EventIds;
-import io.cyxcloud.server.backup.BackupStore;
-import io.cyxcloud.server.backup.LogBackup;
-import io.cyxcloud.server.backup.core.LogId;
-import io.cyxcloud.server.backup.core.StepManifest;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.checkpoint.CheckpointClient;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.config.sections.PlacementSection;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.machine.disk.Disk;
-import io.cyxcloud.server.machine.run.Machine;
-import io.cyxcloud.server.machine.run.MachineOptions;
-import io.cyxcloud.server.machine.run.Recovery;
-import io.cyxcloud.server.pki.RootCredentials;
-import io.cyxcloud.server.process.DirectoryTree;
-import io.cyxcloud.tools.archive.ExportSession;
-import io.cyxcloud.tools.restore.LogRestore;
-import io.cyxcloud.tools.restore.NodeBackup;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.sections.PlacementSection;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.runtime.process.DirectoryTree;
+import io.cyxcloud.server.machine.Machine;
+import io.cyxcloud.server.machine.MachineOptions;
+import io.cyxcloud.server.machine.Recovery;
+import io.cyxcloud.tools.archive.ArchiveLocation;
+import io.cyxcloud.tools.restore.LogRecovery;
 import io.cyxcloud.tools.salvage.DirectoryTarget;
 import io.cyxcloud.tools.salvage.Salvage;
 import io.cyxcloud.tools.salvage.Salvage.Selection;
@@ -50,6 +53,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes objects through S3, truncates the log, destroys the brokers and all state stores, and
@@ -66,7 +70,7 @@ public final class DisasterDrill {
 
     private final MachineOptions options;
     private final Path scratch;
-    private final BackupStore export;
+    private final String export;
     private final boolean fromExport;
     private final int objectCount;
     private final Consumer<String> progress;
@@ -76,16 +80,15 @@ public final class DisasterDrill {
      *
      * @param settings the cluster's configuration
      * @param scratch a new directory
-     * @param export receives an export of the log
-     * @param fromExport whether to recover from that export instead of the nodes' backup
+     * @param export an empty location to export the log to and recover from; null to recover from
+     *     the disks' backup
      * @param objectCount objects to write before the disaster
      * @param progress receives progress messages, one line at a time
      */
     public DisasterDrill(
             ConfigLoader settings,
             Path scratch,
-            BackupStore export,
-            boolean fromExport,
+            @Nullable String export,
             int objectCount,
             Consumer<String> progress) {
         // The second half of the objects must stay in the log, after the last checkpoint.
@@ -102,8 +105,8 @@ public final class DisasterDrill {
                 Map.of("RUNTIME_DIRECTORY", scratch.resolve("run").toString());
         this.options = new MachineOptions(own, disks, List.of(), "", "", false, environment);
         this.scratch = scratch;
-        this.export = export;
-        this.fromExport = fromExport;
+        this.export = export == null ? scratch.resolve("export").toString() : export;
+        this.fromExport = export != null;
         this.objectCount = objectCount;
         this.progress = progress;
     }
@@ -139,15 +142,23 @@ public final class DisasterDrill {
     private DrillReport recover(Baseline before, DrillReport.Salvaged salvaged, long disasterMs)
             throws Exception {
         long recoveryStartNs = System.nanoTime();
-        LogRestore.Result restored;
+        LogRecovery.Report restored;
         long restoredMs;
         List<PartitionDigest> digests;
         try (Machine machine = open();
                 NodeBackup disks =
-                        NodeBackup.ofServers(machine.operatorConfig().load(), disks(), progress)) {
-            machine.startEmptyLog(new Recovery(disks(), List.of(), false));
+                        LogRecovery.backupOn(
+                                machine.operatorConfig().load(), disks(), false, progress)) {
             CyxConfig config = machine.operatorConfig().load();
-            restored = new LogRestore(config.kafka(), progress).run(fromExport ? export : disks);
+            List<BackupStore> backups =
+                    fromExport
+                            ? List.of(ArchiveLocation.open(export, config), disks)
+                            : List.of(disks);
+            // The export is older than the disks' backup.
+            var recovery =
+                    new LogRecovery(config.kafka(), backups, List.of(), null, fromExport, progress);
+            machine.startEmptyLog(new Recovery(disks(), List.of(), false));
+            restored = recovery.run(List.of());
             machine.finishRecovery();
             restoredMs = sinceMs(recoveryStartNs);
             progress.accept("restored the log in %d ms".formatted(restoredMs));
@@ -196,7 +207,12 @@ public final class DisasterDrill {
         List<PartitionDigest> digests;
         try (NodeBackup nodes = NodeBackup.ofCluster(config);
                 ExportSession session =
-                        new ExportSession(kafka, nodes, export, _ -> {}, progress)) {
+                        new ExportSession(
+                                kafka,
+                                nodes,
+                                ArchiveLocation.open(export, config),
+                                _ -> {},
+                                progress)) {
             StepManifest exported = session.run(false).orElseThrow();
             end = replayEndAfter(exported);
             awaitBackup(new LogBackup(nodes, LogId.parse(exported.logId()).orElseThrow()), bucket);
@@ -241,7 +257,11 @@ public final class DisasterDrill {
             throws IOException, InterruptedException {
         long sinceMs = System.currentTimeMillis();
         long startNs = System.nanoTime();
-        while (backup.steps().lastConsistent().createdMs() <= sinceMs) {
+        while (backup.steps()
+                .last()
+                .map(ManifestChain.Link::manifest)
+                .filter(step -> step.consistent() && step.createdMs() > sinceMs)
+                .isEmpty()) {
             if (sinceMs(startNs) > BACKUP_TIMEOUT.toMillis()) {
                 throw new OperatorException("the cluster does not back up its log; see drill.log");
             }
@@ -290,7 +310,7 @@ public final class DisasterDrill {
             throws IOException, InterruptedException {
         return new Replay(
                         BrokerLink.access(config.kafka()),
-                        new ReplayStart(backup.checkpoints(), false),
+                        new ReplayStart(Checkpoints.ofAllLogs(backup), false),
                         scratch.resolve("replayed-" + name),
                         PlacementSection.garbage(config),
                         _ -> {})

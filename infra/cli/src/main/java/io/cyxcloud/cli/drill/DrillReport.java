@@ -1,6 +1,6 @@
 package io.cyxcloud.cli.drill;
 
-import io.cyxcloud.events.query.PartitionDigest;
+import io.cyxcloud.placement.api.query.PartitionDigest;
 import java.util.ArrayList;
 import java.util.List;
 

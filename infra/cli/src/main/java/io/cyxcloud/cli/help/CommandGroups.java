@@ -28,18 +28,16 @@ public final class CommandGroups {
                             "ls mb rb cp mv mirror rm cat stat du presign"),
                     new Group(
                             "Data management",
-                            "bucket object history erasures classes migrate replication"),
+                            "bucket object history purges classes migrate replication job"),
                     new Group("Users and keys", "user keys pki"),
                     new Group(
                             "Cluster operations",
                             "status doctor machine join-token rebalance verify config"),
-                    new Group("Events and billing", "events schemas usage settle"),
+                    new Group("Events and billing", "events schemas projection usage settle"),
                     new Group(
                             "Log maintenance and recovery",
-                            "log topics state replay quarantine clock store salvage dr"),
-                    new Group(
-                            "Separate roles",
-                            "init broker node relay placement repair gateway console projection notifications"),
+                            "log topics quarantine store recover salvage drill"),
+                    new Group("Separate roles", "init role"),
                     new Group("Tools", "simulate bench completion manual version"));
 
     private CommandGroups() {}

@@ -1,6 +1,6 @@
 package io.cyxcloud.cli.help;
 
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.runtime.json.EventJson;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.utils.AppInfoParser;
 import picocli.CommandLine.Command;

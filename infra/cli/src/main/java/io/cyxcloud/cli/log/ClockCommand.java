@@ -11,11 +11,12 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.clock.core.PartitionClock;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.log.BrokerLink;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,24 +24,26 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** Confirms a jump of the brokers' clock that log time has not followed. */
-@Command(name = "clock", description = "Confirm a jump of the brokers' clock.")
-@SuppressWarnings("NullAway.Init") // picocli sets the field
-public final class ClockCommand {
+@Command(
+        name = "confirm-clock",
+        description = "Confirm that the brokers' clock is right, and set log time to it.",
+        footer = {
+            "Use it when 'cyxcloud status' reports a clock jump that is real, for example after"
+                    + " the cluster was stopped for weeks. This machine's clock must agree with the"
+                    + " brokers'.",
+            "After a forward jump, history, lifecycles and Object Lock retention expire as if"
+                    + " that time had passed. This cannot be undone."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class ClockCommand implements Callable<Integer> {
     private static final byte[] KEY = RecordKeys.ofText("time");
 
     @Spec private CommandSpec spec;
 
-    @Command(
-            name = "confirm",
-            description = "Confirm that the brokers' clock is right, and set log time to it.",
-            footer = {
-                "Use it when 'cyxcloud status' reports a clock jump that is real, for example after"
-                        + " the cluster was stopped for weeks. This machine's clock must agree with the"
-                        + " brokers'.",
-                "After a forward jump, history, lifecycles and Object Lock retention expire as if"
-                        + " that time had passed. This cannot be undone."
-            })
-    int confirm(@Mixin BrokerOptions broker) throws InterruptedException {
+    @Mixin private BrokerOptions broker;
+
+    @Override
+    public Integer call() throws InterruptedException {
         KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("clock"));
         try (EventLog log = new EventLog(kafka, "cyxcloud-clock", EventLog.Limits.LOW_LATENCY)) {
             int partitions = log.partitionCount(Topics.OBJECT_COMMANDS);

@@ -3,12 +3,12 @@ package io.cyxcloud.cli.log;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.json.Json;
-import io.cyxcloud.events.query.AppliedPosition;
-import io.cyxcloud.events.query.MetadataTable;
-import io.cyxcloud.events.query.PartitionDigest;
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.placement.api.query.AppliedPosition;
+import io.cyxcloud.placement.api.query.MetadataTable;
+import io.cyxcloud.placement.api.query.PartitionDigest;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.json.EventJson;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +70,7 @@ final class DigestReport {
             }
         } catch (JsonProcessingException | IllegalArgumentException e) {
             throw new OperatorException(
-                    "expected the output of 'cyxcloud state digest --json': " + e.getMessage(), e);
+                    "expected the output of 'cyxcloud log digest --json': " + e.getMessage(), e);
         }
         return digests;
     }

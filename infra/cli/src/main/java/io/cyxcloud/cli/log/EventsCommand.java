@@ -1,5 +1,7 @@
 package io.cyxcloud.cli.log;
 
+import io.cyxcloud.admin.HttpAdminClient;
+import io.cyxcloud.admin.events.EventApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -7,13 +9,11 @@ import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.topic.ArchivedTopics;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.server.admin.HttpAdminClient;
-import io.cyxcloud.server.admin.events.EventApi;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.LogHistory;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.LogHistory;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.json.EventJson;
+import io.cyxcloud.runtime.log.BrokerLink;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -169,11 +169,7 @@ public final class EventsCommand implements Callable<Integer> {
 
     private <T> void drain(KafkaAccess access, Topic<T> topic, EventTail.From start) {
         EventTail<T> tail = open(access, topic, start);
-        try {
-            tail.drain(printer(topic, () -> {}));
-        } finally {
-            tail.closeIdle();
-        }
+        tail.drainAndClose(printer(topic, () -> {}));
     }
 
     private void follow(KafkaAccess access, List<Topic<?>> selected, EventTail.From start)

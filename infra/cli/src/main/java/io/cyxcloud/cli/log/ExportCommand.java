@@ -1,16 +1,22 @@
 package io.cyxcloud.cli.log;
 
+import io.cyxcloud.backup.checkpoint.ExportSession;
+import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.log.LogUnavailableException;
-import io.cyxcloud.server.backup.BackupStore;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.json.EventJson;
+import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.tools.archive.ArchiveLocation;
-import io.cyxcloud.tools.archive.ExportSession;
-import io.cyxcloud.tools.restore.NodeBackup;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
@@ -25,9 +31,10 @@ import picocli.CommandLine.Spec;
         description =
                 "Export the event log, continuing from the previous export to the same location.",
         footer = {
-            "If the log is truncated beyond the last step, the export starts from a copy of the"
-                    + " newest checkpoint and the archive. That needs the key file and the nodes. An"
-                    + " interrupted export is safe: the next run resumes it.",
+            "The export is encrypted, so it needs the key file. It copies the cluster's newest"
+                    + " checkpoint, and keeps the last two and the records since. An interrupted"
+                    + " export is safe: the next run resumes it. To verify it, run 'cyxcloud recover"
+                    + " --from LOCATION --dry-run'.",
             "Examples:",
             "  cyxcloud log export --to /backup/log",
             "  cyxcloud log export --to s3://backup/log --follow --every 10",
@@ -66,7 +73,7 @@ public final class ExportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         CyxConfig config = broker.awaitCluster("log");
-        BackupStore target = ArchiveLocation.open(location);
+        BackupStore target = ArchiveLocation.open(location, config);
         try (NodeBackup cluster = NodeBackup.ofCluster(config)) {
             do {
                 try {
@@ -75,7 +82,7 @@ public final class ExportCommand implements Callable<Integer> {
                     if (!follow) {
                         throw new OperatorException("the export failed: " + e.getMessage(), e);
                     }
-                    LogReport.progress(spec, "waiting: " + e.getMessage());
+                    Terminal.note(spec, "waiting: " + e.getMessage());
                     Thread.sleep(Duration.ofSeconds(everySeconds));
                 }
             } while (follow && !spec.commandLine().getOut().checkError());
@@ -91,18 +98,33 @@ public final class ExportCommand implements Callable<Integer> {
                         BrokerLink.access(config.kafka()),
                         cluster,
                         target,
-                        step -> LogReport.print(spec, LogReport.step(step, json)),
-                        line -> LogReport.progress(spec, line))) {
-            if (session.run(false).isEmpty() && !follow && !json) {
-                LogReport.print(spec, "nothing new since the last export");
+                        step -> Terminal.print(spec, json ? EventJson.render(step) : text(step)),
+                        line -> Terminal.note(spec, line))) {
+            if (!advance(session, false) && !follow && !json) {
+                Terminal.print(spec, "nothing new since the last export");
             }
             while (follow && !spec.commandLine().getOut().checkError()) {
                 Thread.sleep(Duration.ofSeconds(everySeconds));
                 if (!session.isCurrent()) {
                     return;
                 }
-                var _ = session.run(true);
+                var _ = advance(session, true);
             }
         }
+    }
+
+    /** Returns whether there was anything new. Only a run that ends has verified the export. */
+    private boolean advance(ExportSession session, boolean skipIdle)
+            throws IOException, InterruptedException {
+        Optional<StepManifest> last = session.run(skipIdle);
+        if (last.isPresent() && !json) {
+            Terminal.print(spec, "complete as of " + Instant.ofEpochMilli(last.get().createdMs()));
+        }
+        return last.isPresent();
+    }
+
+    private static String text(StepManifest step) {
+        return String.format(
+                Locale.ROOT, "step %d: %,d records", step.number(), step.recordCount());
     }
 }

@@ -2,17 +2,16 @@ package io.cyxcloud.cli.log;
 
 import picocli.CommandLine.Command;
 
-/** Groups the commands that maintain and recover the event log. */
+/** Groups the commands that maintain the event log. */
 @Command(
         name = "log",
-        description = "Checkpoint, export, recover or reconcile the event log.",
+        description = "Checkpoint, export or replay the event log.",
         subcommands = {
             CheckpointCommand.class,
             LogStatusCommand.class,
             ExportCommand.class,
-            ImportCommand.class,
-            VerifyExportCommand.class,
-            RecoverCommand.class,
-            ReconcileCommand.class
+            DigestCommand.class,
+            ReplayCommand.class,
+            ClockCommand.class
         })
 public final class LogCommand {}

@@ -1,8 +1,8 @@
 package io.cyxcloud.cli.log;
 
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.cluster.ClusterApi;
 import io.cyxcloud.cli.options.AdminOptions;
-import io.cyxcloud.server.admin.api.None;
-import io.cyxcloud.server.admin.cluster.ClusterApi;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;

@@ -1,22 +1,24 @@
 package io.cyxcloud.cli.log;
 
+import io.cyxcloud.admin.quarantine.QuarantineLog;
+import io.cyxcloud.admin.quarantine.core.Quarantine;
 import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.quarantine.QuarantineEvent.QuarantineAcknowledged;
 import io.cyxcloud.events.topic.TopicPrefix;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
-import io.cyxcloud.server.quarantine.QuarantineLog;
-import io.cyxcloud.server.quarantine.core.Quarantine;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.json.EventJson;
+import io.cyxcloud.runtime.log.BrokerLink;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,16 +35,35 @@ import picocli.CommandLine.Spec;
 /** Lists, shows and acknowledges the foreign records that the cluster has skipped. */
 @Command(
         name = "quarantine",
-        description = "Inspect and acknowledge foreign records in the event log.",
+        description = "List or acknowledge foreign records in the event log.",
         footer = {
             "A foreign record is one that CyxCloud did not write. It has no effect and stays in its"
                     + " topic. 'cyxcloud status' reports it until it is acknowledged."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the field
-public final class QuarantineCommand {
+public final class QuarantineCommand implements Callable<Integer> {
     private static final Pattern POSITION = Pattern.compile("([^/]+)/([0-9]{1,9})/([0-9]{1,18})");
 
     @Spec private CommandSpec spec;
+    @Mixin private BrokerOptions broker;
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "RECORD",
+            description =
+                    "Print the key, value and headers of this record (TOPIC/PARTITION/OFFSET) as JSON.")
+    private @Nullable String selected;
+
+    @Option(
+            names = "--ack",
+            description = "Acknowledge all quarantined records, which clears the alert.")
+    private boolean acknowledges;
+
+    @Option(names = "--all", description = "Also list acknowledged records.")
+    private boolean all;
+
+    @Option(names = "--json", description = "Print one JSON object per line.")
+    private boolean json;
 
     private record Row(
             String topic, int partition, long offset, String reason, boolean acknowledged) {}
@@ -70,12 +91,16 @@ public final class QuarantineCommand {
             @Nullable Content value,
             List<HeaderRow> headers) {}
 
-    @Command(name = "list", description = "List quarantined records that are not acknowledged.")
-    int list(
-            @Option(names = "--all", description = "Include acknowledged records.") boolean all,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json,
-            @Mixin BrokerOptions broker)
-            throws InterruptedException {
+    @Override
+    public Integer call() throws InterruptedException {
+        Terminal.requireAlone(spec, "--ack", "RECORD", "--json");
+        if (acknowledges) {
+            return acknowledge();
+        }
+        return selected == null ? list() : show(selected);
+    }
+
+    private int list() throws InterruptedException {
         KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("quarantine"));
         // Two passes, so that memory does not grow with the number of records.
         try (QuarantineLog totals = new QuarantineLog(kafka);
@@ -103,16 +128,7 @@ public final class QuarantineCommand {
         return 0;
     }
 
-    @Command(
-            name = "show",
-            description = "Print a quarantined record's key, value and headers as JSON.")
-    int show(
-            @Parameters(
-                            paramLabel = "TOPIC/PARTITION/OFFSET",
-                            description = "As 'quarantine list' prints it.")
-                    String position,
-            @Mixin BrokerOptions broker)
-            throws InterruptedException {
+    private int show(String position) throws InterruptedException {
         Matcher parts = POSITION.matcher(position);
         if (!parts.matches()) {
             throw new OperatorException(position + ": expected TOPIC/PARTITION/OFFSET");
@@ -127,7 +143,7 @@ public final class QuarantineCommand {
                                 new OperatorException(
                                         position
                                                 + " is not quarantined: see 'cyxcloud quarantine"
-                                                + " list --all'"));
+                                                + " --all'"));
         ConsumerRecord<byte[], byte[]> record =
                 read(
                                 kafka,
@@ -156,10 +172,7 @@ public final class QuarantineCommand {
         return 0;
     }
 
-    @Command(
-            name = "ack",
-            description = "Acknowledge all quarantined records, which clears the alert.")
-    int acknowledge(@Mixin BrokerOptions broker) throws InterruptedException {
+    private int acknowledge() throws InterruptedException {
         KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("quarantine"));
         try (QuarantineLog quarantine = new QuarantineLog(kafka);
                 EventLog log =

@@ -1,16 +1,17 @@
 package io.cyxcloud.cli.log;
 
+import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.format.Checkpoints;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.cli.options.TimestampArgument;
-import io.cyxcloud.events.query.PartitionDigest;
+import io.cyxcloud.placement.api.query.PartitionDigest;
 import io.cyxcloud.placement.replay.Replay;
 import io.cyxcloud.placement.replay.ReplayEnd;
 import io.cyxcloud.placement.replay.ReplayStart;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.config.sections.PlacementSection;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.tools.restore.NodeBackup;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.sections.PlacementSection;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.log.BrokerLink;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -47,14 +48,14 @@ public final class ReplayCommand implements Callable<Integer> {
             paramLabel = "T",
             description =
                     "Where to stop: a time (ISO-8601 or Unix milliseconds), or a file written by"
-                            + " 'cyxcloud state digest --json'. Default: the end of the log.")
+                            + " 'cyxcloud log digest --json'. Default: the end of the log.")
     private @Nullable String to;
 
     @Option(
             names = "--from-checkpoint",
             description =
                     "Start from the newest checkpoint even if the whole log is available. A"
-                            + " truncated log always does, which needs the key file and the nodes.")
+                            + " truncated log always does, which needs the key file and the disks.")
     private boolean fromCheckpoint;
 
     @Option(names = "--json", description = "Print each partition's digest as JSON.")
@@ -84,7 +85,7 @@ public final class ReplayCommand implements Callable<Integer> {
             Replay replay =
                     new Replay(
                             BrokerLink.access(config.kafka()),
-                            new ReplayStart(backup.checkpoints(), fromCheckpoint),
+                            new ReplayStart(Checkpoints.ofAllLogs(backup), fromCheckpoint),
                             into,
                             PlacementSection.garbage(config),
                             progress -> report(err, progress));

@@ -1,12 +1,12 @@
 package io.cyxcloud.cli.log;
 
+import io.cyxcloud.console.schemas.SchemaCatalog;
+import io.cyxcloud.console.schemas.SchemaCatalog.Entry;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
-import io.cyxcloud.server.schemas.SchemaCatalog;
-import io.cyxcloud.server.schemas.SchemaCatalog.Entry;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.json.EventJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;

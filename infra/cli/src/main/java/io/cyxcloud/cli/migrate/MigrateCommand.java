@@ -1,13 +1,12 @@
 package io.cyxcloud.cli.migrate;
 
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.migration.MigrationApi;
+import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.api.Documents;
-import io.cyxcloud.server.admin.migration.MigrationApi;
-import io.cyxcloud.server.background.core.JobState;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.migration.core.RunMode;
+import io.cyxcloud.jobs.migration.core.RunMode;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.migration.IdentityImport;
 import io.cyxcloud.tools.migration.IdentityPlan;
 import io.cyxcloud.tools.migration.MinioExport;
@@ -22,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Starts, verifies and controls migrations. */
+/** Starts and verifies migrations. */
 @Command(
         name = "migrate",
         description = "Move buckets and users in from MinIO or another S3 store.",
@@ -107,7 +106,7 @@ public final class MigrateCommand {
             @Option(
                             names = "--no-wait",
                             description =
-                                    "Let the cluster verify, and continue after a restart. 'migrate status' shows the totals and the first differences.")
+                                    "Let the cluster verify, and continue after a restart. 'job list --json' shows the totals and the first differences.")
                     boolean noWait)
             throws IOException, InterruptedException {
         if (noWait && options.report != null) {
@@ -159,59 +158,6 @@ public final class MigrateCommand {
         }
     }
 
-    @Command(name = "status", description = "Show each bucket's latest migration.")
-    int status(
-            @Mixin AdminOptions admin,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws IOException, InterruptedException {
-        try (AdminClient client = admin.openConsole();
-                MigrationReport report = report(null)) {
-            String after = "";
-            while (after != null) {
-                MigrationApi.StatusPage page =
-                        client.call(MigrationApi.LIST, new MigrationApi.PageRequest(after));
-                if (after.isEmpty() && page.migrations().isEmpty() && !json) {
-                    report.print("no migrations; 'cyxcloud migrate start' begins one");
-                }
-                for (MigrationApi.Status one : page.migrations()) {
-                    if (json) {
-                        report.print(Documents.toJson(one).toString());
-                    } else {
-                        report.printWithProblems(one);
-                    }
-                }
-                after = page.next();
-            }
-            return 0;
-        }
-    }
-
-    @Command(name = "pause", description = "Pause a bucket's migration.")
-    int pause(
-            @Mixin AdminOptions admin,
-            @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String bucket)
-            throws IOException, InterruptedException {
-        return update(admin, new MigrationApi.UpdateRequest(bucket, JobState.PAUSED, null));
-    }
-
-    @Command(name = "resume", description = "Continue a paused migration.")
-    int resume(
-            @Mixin AdminOptions admin,
-            @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String bucket)
-            throws IOException, InterruptedException {
-        return update(admin, new MigrationApi.UpdateRequest(bucket, JobState.RUNNING, null));
-    }
-
-    @Command(
-            name = "cancel",
-            description = "End a migration and its read-through. Only the copied objects stay.")
-    int cancel(
-            @Mixin AdminOptions admin,
-            @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String bucket)
-            throws IOException, InterruptedException {
-        return update(admin, new MigrationApi.UpdateRequest(bucket, JobState.CANCELLED, null));
-    }
-
     @Command(
             name = "detach",
             description = "Stop reading through to the source, once everything is copied.")
@@ -224,30 +170,11 @@ public final class MigrateCommand {
                 MigrationReport report = report(null)) {
             for (String bucket : buckets) {
                 report.print(
-                        MigrationReport.line(
+                        AdminJobs.describe(
                                 client.call(
                                         MigrationApi.DETACH,
-                                        new MigrationApi.ShowRequest(bucket))));
+                                        new MigrationApi.DetachRequest(bucket))));
             }
-            return 0;
-        }
-    }
-
-    @Command(name = "throttle", description = "Change the rate limit of a migration.")
-    int throttle(
-            @Mixin AdminOptions admin,
-            @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String bucket,
-            @Parameters(paramLabel = "RATE", description = RunOptions.RATE) String rate)
-            throws IOException, InterruptedException {
-        return update(
-                admin, new MigrationApi.UpdateRequest(bucket, null, RunOptions.parseRate(rate)));
-    }
-
-    private int update(AdminOptions admin, MigrationApi.UpdateRequest request)
-            throws IOException, InterruptedException {
-        try (AdminClient client = admin.openConsole();
-                MigrationReport report = report(null)) {
-            report.print(MigrationReport.line(client.call(MigrationApi.UPDATE, request)));
             return 0;
         }
     }

@@ -1,14 +1,12 @@
 package io.cyxcloud.cli.migrate;
 
+import io.cyxcloud.admin.api.Documents;
 import io.cyxcloud.cli.options.Terminal;
-import io.cyxcloud.server.admin.api.Documents;
-import io.cyxcloud.server.admin.migration.MigrationApi;
-import io.cyxcloud.server.background.core.JobState;
-import io.cyxcloud.server.config.ByteSize;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.migration.core.MigrationFinding;
-import io.cyxcloud.server.migration.core.MigrationTotals;
-import io.cyxcloud.server.migration.core.RunMode;
+import io.cyxcloud.jobs.migration.core.MigrationFinding;
+import io.cyxcloud.jobs.migration.core.MigrationProgress;
+import io.cyxcloud.jobs.migration.core.MigrationTotals;
+import io.cyxcloud.jobs.migration.core.RunMode;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -61,18 +59,18 @@ final class MigrationReport implements AutoCloseable {
     }
 
     void finish(String bucket, RunMode mode, MigrationTotals totals) {
-        print(bucket + ": " + text(totals, mode == RunMode.DRY_RUN ? "to copy" : "verified"));
+        print(bucket + ": " + totals.describe(mode));
         write(new Finished(bucket, mode, totals));
     }
 
-    void printWithProblems(MigrationApi.Status status) {
-        print(line(status));
+    void addProblems(MigrationProgress reached) {
         List<MigrationFinding> problems =
-                status.summary().findings().stream()
+                reached.findings().stream()
                         .filter(one -> one.level() == MigrationFinding.Level.PROBLEM)
                         .toList();
         problems.forEach(this::add);
-        if (problems.size() < status.summary().totals().problems()) {
+        if (problems.size() < reached.totals().problems()) {
+            hasProblems = true;
             print("... 'cyxcloud migrate verify' lists all differences");
         }
     }
@@ -94,25 +92,6 @@ final class MigrationReport implements AutoCloseable {
         return hasProblems ? EXIT_PROBLEMS : 0;
     }
 
-    static String line(MigrationApi.Status status) {
-        String state =
-                status.state() == JobState.RUNNING && !status.active()
-                        ? "queued"
-                        : status.state().name().toLowerCase(Locale.ROOT);
-        return "%s: %s; %s%s%s"
-                .formatted(
-                        status.bucket(),
-                        state
-                                + (status.readThrough()
-                                        ? ", reads through until 'cyxcloud migrate detach'"
-                                        : ""),
-                        text(
-                                status.summary().totals(),
-                                status.mode() == RunMode.COPY ? "copied" : "verified"),
-                        status.rate() == 0 ? "" : "; at most " + new ByteSize(status.rate()) + "/s",
-                        status.message().isEmpty() ? "" : "; " + Terminal.escape(status.message()));
-    }
-
     private static String line(MigrationFinding finding) {
         String subject = finding.bucket() + (finding.key().isEmpty() ? "" : "/" + finding.key());
         return Terminal.escape(
@@ -121,17 +100,6 @@ final class MigrationReport implements AutoCloseable {
                                 finding.level().name().toLowerCase(Locale.ROOT),
                                 subject,
                                 finding.text()));
-    }
-
-    private static String text(MigrationTotals totals, String verb) {
-        return String.format(
-                Locale.ROOT,
-                "%,d keys, %,d versions %s (%,d bytes), %,d problems",
-                totals.keys(),
-                totals.versions(),
-                verb,
-                totals.bytes(),
-                totals.problems());
     }
 
     private void write(Record line) {

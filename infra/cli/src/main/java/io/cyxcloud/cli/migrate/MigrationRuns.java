@@ -1,18 +1,22 @@
 package io.cyxcloud.cli.migrate;
 
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.job.JobApi;
+import io.cyxcloud.admin.migration.MigrationApi;
 import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.Terminal;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.api.AdminException;
-import io.cyxcloud.server.admin.migration.MigrationApi;
-import io.cyxcloud.server.background.core.JobState;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.migration.RemoteStore;
-import io.cyxcloud.server.migration.core.MigrationFinding;
-import io.cyxcloud.server.migration.core.RunMode;
+import io.cyxcloud.events.job.JobState;
+import io.cyxcloud.jobs.migration.MigrationJob;
+import io.cyxcloud.jobs.migration.RemoteStore;
+import io.cyxcloud.jobs.migration.core.MigrationFinding;
+import io.cyxcloud.jobs.migration.core.MigrationProgress;
+import io.cyxcloud.jobs.migration.core.RunMode;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
-import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -21,7 +25,6 @@ import java.util.TreeSet;
  * on.
  */
 final class MigrationRuns {
-    private static final Duration POLL = Duration.ofMillis(500);
 
     private interface Step {
         void run(String bucket) throws IOException, InterruptedException;
@@ -33,6 +36,7 @@ final class MigrationRuns {
     private final boolean delete;
     private final MigrationReport report;
     private final Set<String> buckets;
+    private final Map<String, JobApi.Job> started = new HashMap<>();
 
     MigrationRuns(AdminClient client, RunOptions options, boolean delete, MigrationReport report)
             throws IOException, InterruptedException {
@@ -62,23 +66,31 @@ final class MigrationRuns {
 
     void start(RunMode mode, boolean readThrough) throws IOException, InterruptedException {
         forEach(bucket -> {
-            var _ =
+            JobApi.Job job =
                     client.call(
                             MigrationApi.START,
                             new MigrationApi.StartRequest(
                                     source, bucket, delete, rate, readThrough, mode));
-            report.print(bucket + ": started; 'cyxcloud migrate status' shows its progress");
+            started.put(bucket, job);
+            report.print(bucket + ": started; 'cyxcloud job list' shows its progress");
         });
     }
 
     void await() throws IOException, InterruptedException {
         forEach(bucket -> {
-            MigrationApi.Status ended = awaitEnd(bucket);
-            report.printWithProblems(ended);
+            JobApi.Job ended =
+                    AdminJobs.follow(
+                            client,
+                            Objects.requireNonNull(started.get(bucket)),
+                            output -> report.progress(AdminJobs.describe(output.job())));
+            MigrationProgress reached =
+                    AdminJobs.result(ended, MigrationJob.Position.class).progress();
+            report.print(AdminJobs.describe(ended));
+            report.addProblems(reached);
             if (ended.state() != JobState.FINISHED) {
                 throw new OperatorException("the migration did not finish");
             }
-            ended.summary().findings().stream()
+            reached.findings().stream()
                     .filter(one -> one.level() == MigrationFinding.Level.NOTE)
                     .forEach(report::add);
         });
@@ -105,25 +117,6 @@ final class MigrationRuns {
                             });
             report.finish(bucket, mode, summary.totals());
         });
-    }
-
-    private MigrationApi.Status awaitEnd(String bucket) throws IOException, InterruptedException {
-        while (true) {
-            try {
-                MigrationApi.Status status =
-                        client.call(MigrationApi.GET, new MigrationApi.ShowRequest(bucket));
-                if (status.state().hasEnded()) {
-                    return status;
-                }
-                report.progress(MigrationReport.line(status));
-            } catch (AdminException e) {
-                if (e.status() != 503) {
-                    throw e;
-                }
-                report.progress("waiting for the cluster to respond");
-            }
-            Thread.sleep(POLL);
-        }
     }
 
     private void forEach(Step step) throws IOException, InterruptedException {

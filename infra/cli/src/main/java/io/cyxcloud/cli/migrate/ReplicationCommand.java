@@ -1,18 +1,15 @@
 package io.cyxcloud.cli.migrate;
 
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.api.Endpoint;
+import io.cyxcloud.admin.job.JobApi;
+import io.cyxcloud.admin.replication.ReplicationApi;
+import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.TargetOptions;
-import io.cyxcloud.cli.options.Terminal;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.api.Documents;
-import io.cyxcloud.server.admin.api.Endpoint;
-import io.cyxcloud.server.admin.replication.ReplicationApi;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.replication.ReplicationProgress;
+import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.jobs.replication.ReplicationProgress;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -22,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Registers replication targets, and controls their replication. */
+/** Registers replication targets, and waits for their replication. */
 @Command(
         name = "replication",
         description = "Keep a copy of a bucket in another cluster or S3 store.",
@@ -34,8 +31,8 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class ReplicationCommand {
-    private static final Duration POLL = Duration.ofMillis(500);
-    private static final int POLLS_PER_REPORT = 6;
+
+    private static final int POLLS_PER_REPORT = 3;
     private static final int EXIT_FAILED = 3;
 
     @Spec private CommandSpec spec;
@@ -81,24 +78,6 @@ public final class ReplicationCommand {
         print(bucket + " is no longer replicated");
     }
 
-    @Command(name = "status", description = "Show each bucket's recovery point and backlog.")
-    void status(
-            @Mixin AdminOptions admin,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws IOException, InterruptedException {
-        try (AdminClient client = admin.openConsole()) {
-            List<ReplicationProgress> all = list(client);
-            all.forEach(one ->
-                    print(
-                            json
-                                    ? Documents.toJson(one).toString()
-                                    : Terminal.escape(one.describe())));
-            if (all.isEmpty() && !json) {
-                print("no targets; 'cyxcloud replication add' registers one");
-            }
-        }
-    }
-
     @Command(
             name = "wait",
             description = "Wait until the target has every write so far.",
@@ -118,70 +97,23 @@ public final class ReplicationCommand {
         try (AdminClient client = admin.openConsole()) {
             long startMs = Long.MAX_VALUE;
             for (int poll = 1; ; poll++) {
-                ReplicationProgress now =
-                        list(client).stream()
-                                .filter(one -> one.bucket().equals(bucket))
-                                .findFirst()
-                                .orElseThrow(() ->
-                                        new OperatorException(
-                                                bucket + " has no replication target"));
+                JobApi.Job job =
+                        client.call(JobApi.GET, new JobApi.JobId(JobKind.REPLICATION.id(bucket)));
+                ReplicationProgress now = AdminJobs.result(job, ReplicationProgress.class);
                 startMs = Math.min(startMs, now.atMs());
                 boolean isReached = now.recoveryPointMs() >= startMs;
                 if (isReached
                         || now.atMs() - startMs >= 1_000L * timeoutSeconds
                         || now.state() == ReplicationProgress.State.PAUSED
                         || now.state() == ReplicationProgress.State.NO_RULES) {
-                    print(now);
+                    print(job);
                     return isReached ? 0 : EXIT_FAILED;
                 }
                 if (poll % POLLS_PER_REPORT == 0) {
-                    print(now);
+                    print(job);
                 }
-                Thread.sleep(POLL);
             }
         }
-    }
-
-    @Command(name = "pause", description = "Pause a replication. New versions are queued.")
-    void pause(
-            @Mixin AdminOptions admin,
-            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
-                    String bucket)
-            throws IOException, InterruptedException {
-        print(
-                call(
-                        admin,
-                        ReplicationApi.UPDATE,
-                        new ReplicationApi.UpdateTarget(bucket, true, null, false, false)));
-    }
-
-    @Command(name = "resume", description = "Continue a paused replication.")
-    void resume(
-            @Mixin AdminOptions admin,
-            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
-                    String bucket)
-            throws IOException, InterruptedException {
-        print(
-                call(
-                        admin,
-                        ReplicationApi.UPDATE,
-                        new ReplicationApi.UpdateTarget(bucket, false, null, false, false)));
-    }
-
-    @Command(name = "throttle", description = "Change the rate limit of a replication.")
-    void throttle(
-            @Mixin AdminOptions admin,
-            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
-                    String bucket,
-            @Parameters(index = "1", paramLabel = "RATE", description = RunOptions.RATE)
-                    String rate)
-            throws IOException, InterruptedException {
-        print(
-                call(
-                        admin,
-                        ReplicationApi.UPDATE,
-                        new ReplicationApi.UpdateTarget(
-                                bucket, null, RunOptions.parseRate(rate), false, false)));
     }
 
     @Command(
@@ -191,30 +123,13 @@ public final class ReplicationCommand {
             @Option(
                             names = "--replicas",
                             description =
-                                    "Also send replicas, to refill the cluster that they came from. Versions that were deleted or erased only there come back.")
+                                    "Also send replicas, to refill the cluster that they came from. Versions that were deleted or purged only there come back.")
                     boolean replicas,
             @Mixin AdminOptions admin,
             @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
                     String bucket)
             throws IOException, InterruptedException {
-        print(
-                call(
-                        admin,
-                        ReplicationApi.UPDATE,
-                        new ReplicationApi.UpdateTarget(bucket, null, null, true, replicas)));
-    }
-
-    private static List<ReplicationProgress> list(AdminClient client)
-            throws IOException, InterruptedException {
-        List<ReplicationProgress> all = new ArrayList<>();
-        String after = "";
-        while (after != null) {
-            ReplicationApi.Targets page =
-                    client.call(ReplicationApi.LIST, new ReplicationApi.TargetsRequest(after));
-            all.addAll(page.targets());
-            after = page.next();
-        }
-        return all;
+        print(call(admin, ReplicationApi.RESYNC, new ReplicationApi.Resync(bucket, replicas)));
     }
 
     private static <Q extends Record, R> R call(
@@ -225,8 +140,8 @@ public final class ReplicationCommand {
         }
     }
 
-    private void print(ReplicationProgress progress) {
-        print(Terminal.escape(progress.describe()));
+    private void print(JobApi.Job job) {
+        print(AdminJobs.describe(job));
     }
 
     private void print(String line) {

@@ -1,9 +1,9 @@
 package io.cyxcloud.cli.migrate;
 
 import io.cyxcloud.cli.options.SourceOptions;
-import io.cyxcloud.server.config.ByteSize;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.migration.core.RunMode;
+import io.cyxcloud.jobs.migration.core.RunMode;
+import io.cyxcloud.runtime.config.ByteSize;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.cyxcloud.cli.nodes;
 
+import io.cyxcloud.admin.cluster.ClusterApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.events.file.DurableFiles;
-import io.cyxcloud.server.admin.cluster.ClusterApi;
-import io.cyxcloud.server.pki.PemFiles;
+import io.cyxcloud.runtime.pki.PemFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -1,13 +1,14 @@
 package io.cyxcloud.cli.nodes;
 
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.cluster.ClusterApi;
+import io.cyxcloud.admin.cluster.MachineReport;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.api.None;
-import io.cyxcloud.server.admin.cluster.ClusterApi;
-import io.cyxcloud.server.admin.cluster.MachineReport;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.machine.core.DiskName;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.json.EventJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -21,16 +22,24 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Administers the machines and disks of a cluster of servers. Every step can be repeated. */
+/**
+ * Administers the machines and disks of a cluster. A name's form tells a server's machine or disk,
+ * which may hold a log replica too, from a separately run disk.
+ */
 @Command(name = "machine", description = "List, drain and remove machines and their disks.")
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class MachineCommand {
-    private static final String NAME = "A machine, such as m2, or one of its disks, such as m2-d1.";
-    private static final Duration LOG_POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final String NAME = "A machine, such as m2, or a disk, such as m2-d1.";
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    /** Twice the interval at which chunk partitions count the shards of a small node. */
+    private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(5);
 
     @Spec private CommandSpec spec;
 
-    @Command(name = "list", description = "List the machines and their disks.")
+    @Command(
+            name = "list",
+            description = "List the servers and their disks. Works while the log is down.")
     int list(
             @Mixin AdminOptions options,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
@@ -42,6 +51,84 @@ public final class MachineCommand {
                         : machines.stream()
                                 .map(MachineReport::lines)
                                 .collect(Collectors.joining()));
+        return 0;
+    }
+
+    @Command(name = "disks", description = "Show the health, location and capacity of disks.")
+    int disks(
+            @Mixin AdminOptions options,
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "DISK",
+                            description = "Only this disk, with the progress of its drain.")
+                    @Nullable String name,
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
+            throws IOException, InterruptedException {
+        if (name == null) {
+            ClusterApi.Rows nodes = options.call(ClusterApi.NODES, None.VALUE);
+            if (json) {
+                nodes.rows().forEach(node -> print(node + "\n"));
+            } else {
+                print(nodes.report());
+            }
+            return 0;
+        }
+
+        try (AdminClient client = options.open("machine")) {
+            ClusterApi.NodeName request = new ClusterApi.NodeName(name);
+            ClusterApi.NodeDetail node = client.call(ClusterApi.NODE, request);
+            if (node.drain() == ClusterApi.DrainState.REMOVED) {
+                throw new OperatorException(
+                        "unknown disk "
+                                + name
+                                + ": run 'cyxcloud machine disks' to list the disks");
+            }
+            print(json ? node.disk() + "\n" : node.report());
+            long endNs = System.nanoTime() + COUNT_TIMEOUT.toNanos();
+            while (!json
+                    && node.drain() == ClusterApi.DrainState.DRAINING
+                    && !node.counted()
+                    && System.nanoTime() - endNs < 0) {
+                Thread.sleep(POLL_INTERVAL);
+                node = client.call(ClusterApi.NODE, request);
+            }
+            if (!json && node.counted()) {
+                print(node.progress() + "\n");
+            }
+        }
+        return 0;
+    }
+
+    @Command(
+            name = "maintenance",
+            description =
+                    "Put a disk into maintenance: its shards are not rebuilt while it is down.",
+            footer =
+                    "If the disk is still down when the maintenance window ends, it is marked as"
+                            + " failed.")
+    int maintenance(
+            @Mixin AdminOptions options,
+            @Parameters(paramLabel = "DISK", description = "A disk, such as m2-d1.") String name,
+            @Option(
+                            names = "--for",
+                            paramLabel = "TIME",
+                            defaultValue = "1h",
+                            description =
+                                    "Length of the maintenance window, such as 30m or 8h; at most"
+                                            + " 7d (default: ${DEFAULT-VALUE}).")
+                    String duration,
+            @Option(names = "--end", description = "End maintenance now.") boolean end)
+            throws IOException, InterruptedException {
+        if (end) {
+            var _ = options.call(ClusterApi.END_MAINTENANCE, new ClusterApi.NodeName(name));
+            print(name + " is back in service\n");
+        } else {
+            var _ =
+                    options.call(
+                            ClusterApi.START_MAINTENANCE,
+                            new ClusterApi.Maintenance(name, duration));
+            print("%s is in maintenance for %s\n".formatted(name, duration));
+        }
         return 0;
     }
 
@@ -58,25 +145,54 @@ public final class MachineCommand {
                             names = "--unused",
                             paramLabel = "CLASS",
                             split = ",",
-                            description = "Storage class that is not in use. See 'node drain'.")
+                            description =
+                                    "Storage class that is not in use and therefore need not fit on the remaining disks. If data of this class does exist, the drain never ends.")
                     @Nullable List<String> unused,
+            @Option(
+                            names = "--to",
+                            paramLabel = "DISK",
+                            description =
+                                    "Separate roles: replace the disk, even a failed one, with this running one. The old disk is removed once it is offline and stopped.")
+                    @Nullable String successor,
             @Option(names = "--no-wait", description = "Return as soon as the drain has started.")
                     boolean noWait)
             throws IOException, InterruptedException {
+        boolean isOfServer = DiskName.isOfServer(name);
+        if (isOfServer && successor != null) {
+            throw new OperatorException(
+                    "--to applies only to separate roles: add the new disk to the server, then drain "
+                            + name);
+        }
+        List<String> classes = unused == null ? List.of() : unused;
         try (AdminClient client = options.open("machine")) {
-            ClusterApi.MemberState member =
-                    client.call(
-                            ClusterApi.DRAIN_MACHINE,
-                            new ClusterApi.MemberDrain(name, unused == null ? List.of() : unused));
+            List<String> nodes = List.of(name);
+            if (isOfServer) {
+                nodes =
+                        client.call(
+                                        ClusterApi.DRAIN_MACHINE,
+                                        new ClusterApi.MemberDrain(name, classes))
+                                .disks();
+            } else if (successor == null) {
+                var _ = client.call(ClusterApi.DRAIN_NODE, new ClusterApi.Drain(name, classes));
+            } else {
+                var _ =
+                        client.call(
+                                ClusterApi.REPLACE_NODE,
+                                new ClusterApi.Replace(name, successor, classes));
+            }
             if (noWait) {
                 print(name + " is draining\n");
                 return 0;
             }
-            for (String node : member.nodes()) {
-                if (!NodeCommand.followDrain(client, node, this::print)) {
+            for (String node : nodes) {
+                if (!followDrain(client, node)) {
                     throw new OperatorException("the drain of " + node + " was cancelled");
                 }
                 print(node + " holds no needed shards\n");
+            }
+            if (!isOfServer) {
+                print(name + " is offline: it may be powered off\n");
+                return 0;
             }
             awaitLogMoved(client, name);
         }
@@ -89,7 +205,11 @@ public final class MachineCommand {
             @Mixin AdminOptions options,
             @Parameters(paramLabel = "NAME", description = NAME) String name)
             throws IOException, InterruptedException {
-        var _ = options.call(ClusterApi.CANCEL_MACHINE_DRAIN, new ClusterApi.MemberName(name));
+        var _ =
+                DiskName.isOfServer(name)
+                        ? options.call(
+                                ClusterApi.CANCEL_MACHINE_DRAIN, new ClusterApi.MemberName(name))
+                        : options.call(ClusterApi.CANCEL_NODE_DRAIN, new ClusterApi.NodeName(name));
         print(name + " is back in service\n");
         return 0;
     }
@@ -99,7 +219,7 @@ public final class MachineCommand {
             description = "Remove a drained or lost machine or disk from the cluster for good.",
             footer =
                     "A removed machine stops, and its directories cannot be used until emptied. After"
-                            + " a drain, it deletes the cluster's keys and metadata from them.")
+                            + " a drain, it deletes the cluster's keys and metadata from them. A separately run disk is not wiped, and joins as a new member if it starts again.")
     int remove(
             @Mixin AdminOptions options,
             @Parameters(paramLabel = "NAME", description = NAME) String name,
@@ -111,6 +231,11 @@ public final class MachineCommand {
                     boolean lost,
             @Option(names = "--yes", description = "Do not prompt for confirmation.") boolean yes)
             throws IOException, InterruptedException {
+        if (!DiskName.isOfServer(name)) {
+            var _ = options.call(ClusterApi.REMOVE_NODE, new ClusterApi.NodeName(name));
+            print(name + " is removed\n");
+            return 0;
+        }
         ClusterApi.Removal removal = new ClusterApi.Removal(name, lost);
         try (AdminClient client = options.open("machine")) {
             if (lost && !yes) {
@@ -126,6 +251,27 @@ public final class MachineCommand {
         return 0;
     }
 
+    /**
+     * Prints the progress of a drain, one line per change, until it ends. Returns false if it was
+     * cancelled.
+     */
+    private boolean followDrain(AdminClient client, String name)
+            throws IOException, InterruptedException {
+        String lastLine = "";
+        while (true) {
+            ClusterApi.NodeDetail node =
+                    client.call(ClusterApi.NODE, new ClusterApi.NodeName(name));
+            if (node.drain() != ClusterApi.DrainState.DRAINING) {
+                return node.drain() != ClusterApi.DrainState.NONE;
+            }
+            if (!node.progress().equals(lastLine)) {
+                lastLine = node.progress();
+                print("%s %s: %s\n".formatted(name, node.health(), lastLine));
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
     private void awaitLogMoved(AdminClient client, String name)
             throws IOException, InterruptedException {
         ClusterApi.MemberName request = new ClusterApi.MemberName(name);
@@ -135,7 +281,7 @@ public final class MachineCommand {
         }
         while (member.holdsLog()) {
             boolean wasDraining = member.draining(); // this machine's roster may be behind
-            Thread.sleep(LOG_POLL_INTERVAL);
+            Thread.sleep(POLL_INTERVAL);
             member = client.call(ClusterApi.MACHINE, request);
             if (wasDraining && !member.draining()) {
                 throw new OperatorException("the drain of " + name + " was cancelled");

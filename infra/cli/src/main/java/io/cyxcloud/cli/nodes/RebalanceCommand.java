@@ -1,10 +1,12 @@
 package io.cyxcloud.cli.nodes;
 
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.cluster.ClusterApi;
 import io.cyxcloud.cli.options.AdminOptions;
-import io.cyxcloud.server.admin.api.None;
-import io.cyxcloud.server.admin.cluster.ClusterApi;
+import io.cyxcloud.cli.options.Terminal;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,37 +17,37 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "rebalance",
         description = "Show, pause or resume rebalancing.",
-        synopsisSubcommandLabel = "COMMAND")
+        footer = "Shows the utilization of the disks, and the throttle of repair and rebalancing.")
 @SuppressWarnings("NullAway.Init") // picocli sets the field
-public final class RebalanceCommand {
+public final class RebalanceCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
-    @Command(
-            name = "pause",
-            description = "Stop scheduling shard moves until 'resume'.",
-            footer = "Moves that are in flight complete. Repairs and drains continue.")
-    int pause(@Mixin AdminOptions options) throws IOException, InterruptedException {
-        var _ = options.call(ClusterApi.PAUSE_REBALANCE, None.VALUE);
-        print("rebalancing is paused\n");
-        return 0;
-    }
+    @Mixin private AdminOptions options;
 
-    @Command(name = "resume", description = "Resume rebalancing.")
-    int resume(@Mixin AdminOptions options) throws IOException, InterruptedException {
-        var _ = options.call(ClusterApi.RESUME_REBALANCE, None.VALUE);
-        print("rebalancing is active\n");
-        return 0;
-    }
-
-    @Command(
-            name = "status",
+    @Option(
+            names = "--pause",
             description =
-                    "Show node utilization, the repair and rebalancing throttle, and whether"
-                            + " rebalancing is paused.")
-    int status(
-            @Mixin AdminOptions options,
-            @Option(names = "--json", description = "Print a JSON object.") boolean json)
-            throws IOException, InterruptedException {
+                    "Stop scheduling shard moves. Moves in flight, repairs and drains continue.")
+    private boolean pause;
+
+    @Option(names = "--resume", description = "Resume rebalancing.")
+    private boolean resume;
+
+    @Option(names = "--json", description = "Print a JSON object.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Terminal.requireAlone(spec, "--pause", "--resume", "--json");
+        Terminal.requireAlone(spec, "--resume", "--json");
+        if (pause || resume) {
+            var _ =
+                    options.call(
+                            pause ? ClusterApi.PAUSE_REBALANCE : ClusterApi.RESUME_REBALANCE,
+                            None.VALUE);
+            print(pause ? "rebalancing is paused\n" : "rebalancing is active\n");
+            return 0;
+        }
         ClusterApi.Balance status = options.call(ClusterApi.REBALANCE, None.VALUE);
         print(json ? status.balance() + "\n" : status.report());
         return 0;

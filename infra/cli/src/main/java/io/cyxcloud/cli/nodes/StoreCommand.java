@@ -1,12 +1,13 @@
 package io.cyxcloud.cli.nodes;
 
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
-import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.json.EventJson;
 import io.cyxcloud.shardstore.engine.OfflineDiskInspector;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
 import io.cyxcloud.shardstore.protocol.ShardException;
@@ -16,128 +17,114 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Inspects the data directory of a stopped storage node. */
-@Command(name = "store", description = "Inspect the data directory of a stopped storage node.")
+@Command(
+        name = "store",
+        description = "Inspect the shards on a disk that is not in use.",
+        footer = {
+            "Without SHARD and --check, counts segments, shards and bytes.",
+            "Exit code: 1 if the store or the shard is corrupt or missing, 0 otherwise."
+        })
 @SuppressWarnings("NullAway.Init") // picocli sets the field
-public final class StoreCommand {
+public final class StoreCommand implements Callable<Integer> {
     private static final int PARTS = 3;
-
-    /** An operation on an opened data directory. */
-    @FunctionalInterface
-    private interface Inspection {
-        int run(OfflineDiskInspector store, PrintWriter out) throws IOException;
-    }
 
     @Spec CommandSpec spec;
 
-    @Command(
-            name = "check",
-            description = "Check that the index matches the segments, and verify every shard.",
-            footer = "Exit code: 0 if the store is intact, 1 otherwise.")
-    int check(
-            @Parameters(
-                            paramLabel = "DIR",
-                            description = "A server's disk, or a node's data directory.")
-                    Path directory)
-            throws IOException {
-        return inspect(
-                directory,
-                (store, out) -> {
-                    long problemCount =
-                            store.check(out::println, line -> out.println("note: " + line));
-                    out.println(
-                            problemCount == 0
-                                    ? directory + " is intact"
-                                    : problemCount + " problems found");
-                    return problemCount == 0 ? 0 : 1;
-                });
-    }
+    @Parameters(
+            index = "0",
+            paramLabel = "DIR",
+            description = "A server's disk, or the data directory of a disk process.")
+    private Path directory;
 
-    @Command(name = "stats", description = "Count segments, shards and bytes.")
-    int stats(
-            @Parameters(
-                            paramLabel = "DIR",
-                            description = "A server's disk, or a node's data directory.")
-                    Path directory,
-            @Option(names = "--json", description = "Print a JSON object.") boolean json)
-            throws IOException {
-        return inspect(
-                directory,
-                (store, out) -> {
-                    OfflineDiskInspector.Stats stats = store.stats();
-                    if (json) {
-                        out.println(EventJson.render(stats));
-                        return 0;
-                    }
-                    out.println("segments       " + stats.segmentCount());
-                    out.println("bytes used     " + stats.usedBytes());
-                    out.println("bytes live     " + stats.liveBytes());
-                    out.println("shards         " + stats.shardCount());
-                    out.println("payload bytes  " + stats.payloadBytes());
-                    out.println("indexed up to  " + stats.logEnd());
-                    return 0;
-                });
-    }
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "SHARD",
+            description = "Locate and verify this shard: STREAM/CHUNK/INDEX, as printed in events.")
+    private @Nullable String name;
 
-    @Command(
-            name = "dump",
-            description = "Show a shard's location on disk and verify its bytes.",
-            footer = "Exit code: 0 if the shard is intact, 1 if it is corrupt or missing.")
-    int dump(
-            @Parameters(
-                            paramLabel = "DIR",
-                            description = "A server's disk, or a node's data directory.")
-                    Path directory,
-            @Parameters(
-                            paramLabel = "SHARD",
-                            description =
-                                    "Shard id in the form STREAM/CHUNK/INDEX, as printed in"
-                                            + " events.")
-                    String name,
-            @Option(
-                            names = "--to",
-                            paramLabel = "FILE",
-                            description = "Also write the shard's bytes to this file.")
-                    @Nullable Path file)
-            throws IOException {
-        ShardId shard = parse(name);
-        return inspect(
-                directory,
-                (store, out) -> {
-                    OfflineDiskInspector.Dump dump =
-                            store.dump(shard)
-                                    .orElseThrow(() ->
-                                            new OperatorException(
-                                                    shard + " is not in " + directory));
-                    out.println("location " + dump.place());
-                    out.println("bytes    " + dump.sizeBytes());
-                    out.println("BLAKE3   " + dump.blake3());
-                    out.println("verdict  " + dump.verdict());
-                    boolean intact = dump.verdict().equals("intact");
-                    if (intact && file != null) {
-                        write(store.payload(shard), file);
-                    }
-                    return intact ? 0 : 1;
-                });
-    }
+    @Option(
+            names = "--to",
+            paramLabel = "FILE",
+            description = "With SHARD: also write its bytes to this file.")
+    private @Nullable Path file;
 
-    private int inspect(Path directory, Inspection inspection) throws IOException {
+    @Option(
+            names = "--check",
+            description = "Check that the index matches the segments, and verify every shard.")
+    private boolean check;
+
+    @Option(names = "--json", description = "Print the counts as a JSON object.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws IOException {
+        Terminal.requireAlone(spec, "--check", "SHARD", "--json");
+        Terminal.requireAlone(spec, "--json", "SHARD");
+        if (file != null && name == null) {
+            throw new ParameterException(spec.commandLine(), "--to needs SHARD");
+        }
         PrintWriter out = spec.commandLine().getOut();
         try (OfflineDiskInspector store =
                 new OfflineDiskInspector(Disk.in(directory).map(Disk::shards).orElse(directory))) {
-            return inspection.run(store, out);
+            if (name != null) {
+                return dump(store, parse(name), out);
+            }
+            return check ? check(store, out) : stats(store, out);
         } catch (StorageDirectoryException | ShardException e) {
             throw new OperatorException(String.valueOf(e.getMessage()), e);
         } finally {
             out.flush();
         }
+    }
+
+    private int check(OfflineDiskInspector store, PrintWriter out) throws IOException {
+        long problemCount = store.check(out::println, line -> out.println("note: " + line));
+        out.println(
+                problemCount == 0 ? directory + " is intact" : problemCount + " problems found");
+        return problemCount == 0 ? 0 : 1;
+    }
+
+    private int stats(OfflineDiskInspector store, PrintWriter out) throws IOException {
+        OfflineDiskInspector.Stats stats = store.stats();
+        if (json) {
+            out.println(EventJson.render(stats));
+            return 0;
+        }
+        out.println("segments       " + stats.segmentCount());
+        out.println("bytes used     " + stats.usedBytes());
+        out.println("bytes live     " + stats.liveBytes());
+        out.println("shards         " + stats.shardCount());
+        out.println("payload bytes  " + stats.payloadBytes());
+        out.println("indexed up to  " + stats.logEnd());
+        return 0;
+    }
+
+    private int dump(OfflineDiskInspector store, ShardId shard, PrintWriter out)
+            throws IOException {
+        OfflineDiskInspector.Dump dump =
+                store.dump(shard)
+                        .orElseThrow(
+                                () -> new OperatorException(shard + " is not in " + directory));
+        out.println("location " + dump.place());
+        out.println("bytes    " + dump.sizeBytes());
+        out.println("BLAKE3   " + dump.blake3());
+        out.println("verdict  " + dump.verdict());
+        boolean intact = dump.verdict().equals("intact");
+        if (intact && file != null) {
+            write(store.payload(shard), file);
+        }
+        return intact ? 0 : 1;
     }
 
     private static ShardId parse(String name) {

@@ -1,20 +1,23 @@
 package io.cyxcloud.cli.objects;
 
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.bucket.BucketApi;
+import io.cyxcloud.admin.history.HistoryApi;
+import io.cyxcloud.admin.history.HistoryApi.RestoreResult;
+import io.cyxcloud.admin.job.JobApi;
+import io.cyxcloud.admin.snapshot.SnapshotApi;
 import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.QuotaOptions;
-import io.cyxcloud.cli.options.TimestampArgument;
+import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.Quota;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.api.Endpoint;
-import io.cyxcloud.server.admin.bucket.BucketApi;
-import io.cyxcloud.server.admin.history.HistoryApi;
-import io.cyxcloud.server.admin.job.JobApi;
-import io.cyxcloud.server.admin.snapshot.SnapshotApi;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,63 +32,104 @@ import picocli.CommandLine.Spec;
         subcommands = SnapshotCommand.class)
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class BucketsCommand {
+    private static final String POINT = "TIME|SNAPSHOT";
+
     @Spec private CommandSpec spec;
 
+    /** The parameters that a comparison and a restore share. */
+    static final class Scope {
+        @Parameters(paramLabel = "BUCKET", description = "Bucket name.")
+        String bucket = "";
+
+        @Option(names = "--prefix", paramLabel = "P", description = "Only keys with this prefix.")
+        @Nullable String prefix;
+
+        @Option(names = "--json", description = "Print one JSON object per line.")
+        boolean json;
+    }
+
     @Command(
-            name = "rewind",
+            name = "diff",
             description =
-                    "Restore a bucket's objects to a point in time within the history window.",
-            footer = {
-                "Deleted or overwritten objects are written again as new versions with the same"
-                        + " data, metadata and tags. Objects added since then are deleted. Keys written"
-                        + " during the restore are left unchanged. The command is safe to repeat.",
-                "Exit code: 0 if everything was restored (or would be, with --dry-run); 1 if the"
-                        + " restore failed or is incomplete."
-            })
-    int rewind(
+                    "List the keys that were added, changed or deleted since a time or a snapshot.")
+    void diff(
             @Mixin AdminOptions admin,
-            @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String name,
+            @Mixin Scope scope,
+            @Option(
+                            names = "--from",
+                            required = true,
+                            paramLabel = POINT,
+                            description = "A time (ISO-8601 or Unix ms) or a snapshot's name.")
+                    String from,
+            @Option(
+                            names = "--to",
+                            paramLabel = POINT,
+                            description = "Another of the same kind. Default: now.")
+                    @Nullable String to)
+            throws IOException, InterruptedException {
+        try (AdminClient client = admin.open("bucket")) {
+            String after = "";
+            while (after != null) {
+                var request =
+                        new HistoryApi.DiffRequest(scope.bucket, scope.prefix, from, to, after);
+                HistoryApi.Diff page = client.call(HistoryApi.DIFF, request);
+                page.changes().forEach(one -> print(scope.json ? Json.text(one) : describe(one)));
+                after = page.next();
+            }
+        }
+    }
+
+    private static String describe(HistoryApi.Change one) {
+        String kind =
+                one.before() == null ? "added  " : one.after() == null ? "deleted" : "changed";
+        return kind + " " + Terminal.escape(one.key());
+    }
+
+    @Command(
+            name = "restore",
+            description = "Restore a bucket's objects to a time or a snapshot.",
+            footer = {
+                "Deleted or overwritten objects are written again as new versions with the same data, metadata and tags. Objects added since then are deleted. Keys that are written or deleted during the restore are left alone. Ctrl-C cancels it, and it is safe to repeat.",
+                "Exit code: 0 if everything was restored (or would be, with --dry-run); 1 if the restore failed or is incomplete."
+            })
+    int restore(
+            @Mixin AdminOptions admin,
+            @Mixin Scope scope,
             @Option(
                             names = "--to",
                             required = true,
-                            paramLabel = "T",
-                            description = "Time to restore to (ISO-8601 or Unix milliseconds).")
+                            paramLabel = POINT,
+                            description = "A time (ISO-8601 or Unix ms) or a snapshot's name.")
                     String to,
             @Option(
-                            names = "--prefix",
-                            paramLabel = "P",
-                            defaultValue = "",
-                            description = "Restore only keys with this prefix.")
-                    String prefix,
+                            names = "--rate",
+                            paramLabel = "N",
+                            defaultValue = "0",
+                            description = "Keys to change per second. 0 is no limit.")
+                    int rate,
             @Option(names = "--dry-run", description = "Show the changes without applying them.")
                     boolean dryRun,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
+            @Option(names = "--no-wait", description = "Return once the restore has started.")
+                    boolean noWait)
             throws IOException, InterruptedException {
+        if (dryRun && noWait) {
+            throw new OperatorException("give --dry-run or --no-wait, not both");
+        }
         var request =
                 new HistoryApi.RestoreRequest(
-                        name, prefix, null, TimestampArgument.parseMs(to), dryRun, true);
-        return restore(spec, admin, HistoryApi.RESTORE, request, json);
-    }
-
-    /** Runs a restore, prints its steps, and returns the exit code. */
-    static <Q extends Record> int restore(
-            CommandSpec spec,
-            AdminOptions admin,
-            Endpoint<Q, JobApi.Job> endpoint,
-            Q request,
-            boolean json)
-            throws IOException, InterruptedException {
-        RewindReport report =
-                new RewindReport(
-                        spec.commandLine().getOut(),
-                        spec.commandLine().getErr(),
-                        json,
-                        System::nanoTime);
-        var _ =
+                        scope.bucket, scope.prefix, null, to, rate, dryRun, !noWait);
+        if (noWait) {
+            JobApi.Job job = admin.call(HistoryApi.RESTORE, request);
+            print(scope.json ? Json.text(job) : AdminJobs.describe(job));
+            return 0;
+        }
+        CommandLine line = spec.commandLine();
+        var report = new RestoreReport(line.getOut(), line.getErr(), scope.json, System::nanoTime);
+        RestoreResult result =
                 AdminJobs.run(
-                        admin, endpoint, request, HistoryApi.RestoreResult.class, report::print);
-        report.printSummary();
-        return report.isComplete() ? 0 : 1;
+                        admin, HistoryApi.RESTORE, request, RestoreResult.class, report::print);
+        report.printSummary(result);
+        return result.skipped() == 0 ? 0 : 1;
     }
 
     @Command(
@@ -145,7 +189,11 @@ public final class BucketsCommand {
                             new SnapshotApi.ForkRequest(
                                     parts[0], parts.length == 1 ? null : parts[1], name));
         }
-        spec.commandLine().getOut().println("created " + name + ", a fork of " + source);
+        print("created " + name + ", a fork of " + source);
+    }
+
+    private void print(String line) {
+        spec.commandLine().getOut().println(line);
         spec.commandLine().getOut().flush();
     }
 }

@@ -1,8 +1,8 @@
 package io.cyxcloud.cli.objects;
 
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.api.AdminException;
-import io.cyxcloud.server.admin.erasure.ErasureApi;
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.api.AdminException;
+import io.cyxcloud.admin.purge.ErasureApi;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -56,7 +56,7 @@ final class ErasureWait {
             if (seconds != null
                     && System.nanoTime() - startNs > TimeUnit.SECONDS.toNanos(seconds)) {
                 progress.println(
-                        "not complete within the timeout; 'cyxcloud erasures wait' continues to wait");
+                        "not complete within the timeout; 'cyxcloud purges --wait' continues to wait");
                 progress.flush();
                 return TIMED_OUT;
             }

@@ -1,11 +1,11 @@
 package io.cyxcloud.cli.objects;
 
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.history.HistoryApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.api.None;
-import io.cyxcloud.server.admin.history.HistoryApi;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -42,7 +42,7 @@ public final class HistoryCommand {
                         + " read as of an earlier time, or restored. This cannot be undone. Current"
                         + " objects, the versions in versioned buckets, locked versions and uploads in"
                         + " progress are not affected.",
-                "History then accumulates again, up to placement.horizon. Ctrl-C stops the progress"
+                "History then accumulates again, up to history.window. Ctrl-C stops the progress"
                         + " display, not the trim.",
                 "Examples:",
                 "  cyxcloud history trim --keep 1h",
@@ -102,9 +102,9 @@ public final class HistoryCommand {
             last = now;
         }
         print("done: " + progress(before, last));
-        if (last.fullNodes() > 0) {
+        if (last.fullDisks() > 0) {
             print(
-                    "Some nodes are still full. Delete more objects, old versions or incomplete"
+                    "Some disks are still full. Delete more objects, old versions or incomplete"
                             + " multipart uploads and trim again, use a shorter --keep, or add"
                             + " capacity. 'cyxcloud status' shows if deletion is on hold.");
         }
@@ -113,11 +113,11 @@ public final class HistoryCommand {
     private static String progress(HistoryApi.Space before, HistoryApi.Space now) {
         return String.format(
                 Locale.ROOT,
-                "%.1f MiB of shards deleted, %.1f MiB freed, %d of %d nodes full",
+                "%.1f MiB of shards deleted, %.1f MiB freed, %d of %d disks full",
                 Math.max(0, before.liveBytes() - now.liveBytes()) / MIB,
                 Math.max(0, before.usedBytes() - now.usedBytes()) / MIB,
-                now.fullNodes(),
-                now.nodes());
+                now.fullDisks(),
+                now.disks());
     }
 
     private void print(String line) {

@@ -1,10 +1,10 @@
 package io.cyxcloud.cli.objects;
 
+import io.cyxcloud.admin.object.ObjectApi;
 import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.TimestampArgument;
-import io.cyxcloud.server.admin.object.ObjectApi;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -19,19 +19,19 @@ import picocli.CommandLine.Spec;
 /** Shows the metadata and history of a single object. */
 @Command(
         name = "object",
-        description = "Show an object's shard locations or history, or erase it.",
-        subcommands = EraseCommand.class)
+        description = "Show an object's shard locations or history, or purge it.",
+        subcommands = PurgeCommand.class)
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class ObjectsCommand {
     @Spec private CommandSpec spec;
 
     @Command(
             name = "show",
-            description = "Show an object and the nodes that store its shards.",
+            description = "Show an object and the disks that store its shards.",
             footer = {
-                "Prints one line per chunk, with the number of available shards and INDEX:NODE for"
-                        + " each shard. NODE? means that the node has not acknowledged the shard."
-                        + " INDEX:- means that no node stores it.",
+                "Prints one line per chunk, with the number of available shards and INDEX:DISK for"
+                        + " each shard. DISK? means that the disk has not acknowledged the shard."
+                        + " INDEX:- means that no disk stores it.",
                 "Example:",
                 "  cyxcloud object show photos 2026/cat.jpg"
             })

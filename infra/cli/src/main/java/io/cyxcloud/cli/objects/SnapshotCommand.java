@@ -1,24 +1,18 @@
 package io.cyxcloud.cli.objects;
 
+import io.cyxcloud.admin.api.Documents;
+import io.cyxcloud.admin.snapshot.SnapshotApi;
+import io.cyxcloud.admin.status.StatusReport;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.api.Documents;
-import io.cyxcloud.server.admin.history.HistoryApi;
-import io.cyxcloud.server.admin.snapshot.SnapshotApi;
-import io.cyxcloud.server.background.core.JobState;
-import io.cyxcloud.server.config.ConfigValue;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.snapshot.SnapshotSchedule;
-import io.cyxcloud.server.status.StatusReport;
+import io.cyxcloud.jobs.snapshot.SnapshotSchedule;
+import io.cyxcloud.runtime.config.ConfigValue;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.Locale;
-import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,15 +30,14 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  cyxcloud bucket snapshot create photos before-cleanup",
             "  cyxcloud ls s3://photos--at--before-cleanup",
+            "  cyxcloud bucket restore photos --to before-cleanup",
             "  cyxcloud bucket snapshot schedule photos --every 1d --keep 30 --lock 7d"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class SnapshotCommand {
     private static final String UNTIL =
-            "Prevent deletion and erasure until this time (ISO-8601), even by root. This cannot be undone.";
+            "Prevent deletion and purge until this time (ISO-8601), even by root. This cannot be undone.";
     private static final int BUCKET_CHARS_MAX = 63;
-    private static final String RATE = "Keys to change per second. 0 is no limit.";
-    private static final Duration POLL = Duration.ofMillis(500);
 
     @Spec private CommandSpec spec;
 
@@ -141,7 +134,6 @@ public final class SnapshotCommand {
                             one.lockedUntilMs() == 0 ? "-" : time(one.lockedUntilMs())));
         }
         print(describe(found.schedule()));
-        Optional.ofNullable(found.restore()).ifPresent(restore -> print(restore, false));
     }
 
     @Command(
@@ -161,144 +153,6 @@ public final class SnapshotCommand {
         }
         var _ = admin.call(SnapshotApi.DELETE, new SnapshotApi.SnapshotName(bucket, name));
         print("deleted " + name);
-    }
-
-    @Command(
-            name = "diff",
-            description = "List the keys that were added, changed or deleted since a snapshot.")
-    void diff(
-            @Mixin AdminOptions admin,
-            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
-                    String bucket,
-            @Parameters(index = "1", paramLabel = "SNAPSHOT", description = "Snapshot name.")
-                    String name,
-            @Parameters(
-                            index = "2",
-                            arity = "0..1",
-                            paramLabel = "OTHER",
-                            description = "Another snapshot. Default: the bucket as it is now.")
-                    @Nullable String other,
-            @Option(
-                            names = "--prefix",
-                            paramLabel = "P",
-                            defaultValue = "",
-                            description = "Only keys with this prefix.")
-                    String prefix,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws IOException, InterruptedException {
-        try (AdminClient client = admin.open("bucket")) {
-            String after = "";
-            while (after != null) {
-                HistoryApi.Diff page =
-                        client.call(
-                                SnapshotApi.DIFF,
-                                new SnapshotApi.CompareRequest(bucket, name, other, prefix, after));
-                for (HistoryApi.Change one : page.changes()) {
-                    String kind =
-                            one.before() == null
-                                    ? "added  "
-                                    : one.after() == null ? "deleted" : "changed";
-                    print(
-                            json
-                                    ? Documents.toJson(one).toString()
-                                    : kind + " " + Terminal.escape(one.key()));
-                }
-                after = page.next();
-            }
-        }
-    }
-
-    @Command(
-            name = "restore",
-            description = "Make a bucket's objects those of a snapshot.",
-            footer =
-                    "Objects added since then are deleted. The cluster does the work, and continues after Ctrl-C or a restart. Exit code: 0 if everything was restored, otherwise 1.")
-    int restore(
-            @Mixin AdminOptions admin,
-            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
-                    String bucket,
-            @Parameters(index = "1", paramLabel = "SNAPSHOT", description = "Snapshot name.")
-                    String name,
-            @Option(
-                            names = "--prefix",
-                            paramLabel = "P",
-                            defaultValue = "",
-                            description = "Only keys with this prefix.")
-                    String prefix,
-            @Option(names = "--dry-run", description = "Show the changes without applying them.")
-                    boolean dryRun,
-            @Option(names = "--rate", paramLabel = "N", defaultValue = "0", description = RATE)
-                    int rate,
-            @Option(names = "--no-wait", description = "Return once the restore has started.")
-                    boolean noWait,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws IOException, InterruptedException {
-        if (dryRun) {
-            return BucketsCommand.restore(
-                    spec,
-                    admin,
-                    SnapshotApi.PREVIEW,
-                    new SnapshotApi.PreviewRequest(bucket, name, prefix, true),
-                    json);
-        }
-        try (AdminClient client = admin.openConsole()) {
-            SnapshotApi.Rollback shown =
-                    client.call(
-                            SnapshotApi.RESTORE,
-                            new SnapshotApi.RollbackRequest(bucket, name, prefix, rate));
-            print(shown, json);
-            while (!noWait && !shown.state().hasEnded()) {
-                Thread.sleep(POLL);
-                SnapshotApi.Rollback now =
-                        Objects.requireNonNull(
-                                client.call(
-                                                SnapshotApi.LIST,
-                                                new SnapshotApi.SnapshotsRequest(bucket, true))
-                                        .restore());
-                if (!now.equals(shown)) {
-                    print(now, json);
-                }
-                shown = now;
-            }
-            return noWait || (shown.state() == JobState.FINISHED && shown.skipped() == 0) ? 0 : 1;
-        }
-    }
-
-    @Command(name = "pause", description = "Pause a restore.")
-    void pause(
-            @Mixin AdminOptions admin,
-            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
-                    String bucket)
-            throws IOException, InterruptedException {
-        update(admin, new SnapshotApi.RollbackUpdate(bucket, JobState.PAUSED, null));
-    }
-
-    @Command(name = "resume", description = "Continue a paused restore.")
-    void resume(
-            @Mixin AdminOptions admin,
-            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
-                    String bucket)
-            throws IOException, InterruptedException {
-        update(admin, new SnapshotApi.RollbackUpdate(bucket, JobState.RUNNING, null));
-    }
-
-    @Command(name = "cancel", description = "End a restore. Its changes so far stay.")
-    void cancel(
-            @Mixin AdminOptions admin,
-            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
-                    String bucket)
-            throws IOException, InterruptedException {
-        update(admin, new SnapshotApi.RollbackUpdate(bucket, JobState.CANCELLED, null));
-    }
-
-    @Command(name = "throttle", description = "Change the rate limit of a restore.")
-    void throttle(
-            @Mixin AdminOptions admin,
-            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
-                    String bucket,
-            @Parameters(index = "1", paramLabel = "N", description = RATE) int rate)
-            throws IOException, InterruptedException {
-        update(admin, new SnapshotApi.RollbackUpdate(bucket, null, rate));
     }
 
     @Command(
@@ -388,31 +242,8 @@ public final class SnapshotCommand {
         return Instant.ofEpochSecond(ms / 1_000).toString();
     }
 
-    private void print(SnapshotApi.Rollback restore, boolean json) {
-        print(
-                json
-                        ? Documents.toJson(restore).toString()
-                        : "restore of %s: %s; %,d keys compared, %,d changed, %,d skipped"
-                                .formatted(
-                                        restore.name(),
-                                        restore.state().name().toLowerCase(Locale.ROOT),
-                                        restore.scanned(),
-                                        restore.changed(),
-                                        restore.skipped()));
-        if (!json && restore.state().hasEnded()) {
-            restore.problems().forEach(one -> print("  " + Terminal.escape(one)));
-        }
-    }
-
     private void print(String line) {
         spec.commandLine().getOut().println(line);
         spec.commandLine().getOut().flush();
-    }
-
-    private void update(AdminOptions admin, SnapshotApi.RollbackUpdate request)
-            throws IOException, InterruptedException {
-        try (AdminClient client = admin.openConsole()) {
-            print(client.call(SnapshotApi.UPDATE, request), false);
-        }
     }
 }

@@ -1,24 +1,31 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.events.json.Json;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.api.Documents;
-import io.cyxcloud.server.admin.api.Endpoint;
-import io.cyxcloud.server.admin.job.JobApi;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.api.AdminException;
+import io.cyxcloud.admin.api.Documents;
+import io.cyxcloud.admin.api.Endpoint;
+import io.cyxcloud.admin.job.JobApi;
+import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.events.job.JobState;
+import io.cyxcloud.runtime.config.ByteSize;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Follows the jobs of the admin API. */
 public final class AdminJobs {
     private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+    private static final int POLLS_PER_NOTICE = 10;
 
     private AdminJobs() {}
 
@@ -48,15 +55,11 @@ public final class AdminJobs {
             Class<R> result,
             Consumer<JobApi.Output> onOutput)
             throws IOException, InterruptedException {
-        String id = client.call(endpoint, request).id();
-        Thread hook = new Thread(() -> cancel(client, id), "cancel-job");
+        JobApi.Job started = client.call(endpoint, request);
+        Thread hook = new Thread(() -> cancel(client, started.id()), "cancel-job");
         Runtime.getRuntime().addShutdownHook(hook);
         try {
-            JobApi.Job job = follow(client, id, onOutput);
-            if (job.state() != JobApi.State.SUCCEEDED) {
-                throw new OperatorException(job.message());
-            }
-            return Documents.fromResponse(result, Json.MAPPER.writeValueAsBytes(job.result()));
+            return result(requireFinished(follow(client, started, onOutput)), result);
         } finally {
             try {
                 Runtime.getRuntime().removeShutdownHook(hook);
@@ -75,17 +78,82 @@ public final class AdminJobs {
         }
     }
 
-    private static JobApi.Job follow(
-            AdminClient client, String id, Consumer<JobApi.Output> onOutput)
+    /** Returns a job's result so far. */
+    public static <R> R result(JobApi.Job job, Class<R> type) {
+        return parse(String.valueOf(job.result()), type);
+    }
+
+    /** Returns a job, or throws {@link OperatorException} if it has not finished. */
+    public static JobApi.Job requireFinished(JobApi.Job job) {
+        if (job.state() != JobState.FINISHED) {
+            throw new OperatorException(isStored(job) ? describe(job) : job.message());
+        }
+        return job;
+    }
+
+    /** Returns one line about a job, which is safe to print. */
+    public static String describe(JobApi.Job job) {
+        String state =
+                isQueued(job)
+                        ? (job.idle() ? "idle" : "waiting for a worker")
+                        : job.state().name().toLowerCase(Locale.ROOT);
+        String rate =
+                job.rate() == 0
+                        ? ""
+                        : "; at most %s/s"
+                                .formatted(
+                                        JobKind.valueOf(job.kind()).copiesBytes()
+                                                ? new ByteSize(job.rate())
+                                                : job.rate());
+        return Terminal.escape(
+                "%s: %s; %s%s"
+                        .formatted(
+                                job.id(),
+                                state,
+                                job.message().isEmpty() ? job.description() : job.message(),
+                                rate));
+    }
+
+    private static boolean isStored(JobApi.Job job) {
+        return Stream.of(JobKind.values()).anyMatch(kind -> kind.name().equals(job.kind()));
+    }
+
+    private static boolean isQueued(JobApi.Job job) {
+        return isStored(job) && job.state() == JobState.RUNNING && job.worker().isEmpty();
+    }
+
+    /**
+     * Waits for the end of a job, also through an outage of the cluster. Ctrl-C leaves it running.
+     */
+    public static JobApi.Job follow(
+            AdminClient client, JobApi.Job started, Consumer<JobApi.Output> onOutput)
             throws IOException, InterruptedException {
         long lineCount = 0;
-        while (true) {
-            JobApi.Output output =
-                    client.call(JobApi.OUTPUT, new JobApi.OutputRequest(id, lineCount));
-            onOutput.accept(output);
-            lineCount += output.lines().size();
-            if (output.job().state() != JobApi.State.RUNNING) {
-                return output.job();
+        for (int poll = 1; ; poll++) {
+            String notice;
+            try {
+                JobApi.Output output =
+                        client.call(
+                                JobApi.OUTPUT, new JobApi.OutputRequest(started.id(), lineCount));
+                JobApi.Job job = output.job();
+                if (job.startedMs() != started.startedMs()) {
+                    throw new OperatorException("a later job has replaced " + job.id());
+                }
+                onOutput.accept(output);
+                lineCount += output.lines().size();
+                if (job.state().hasEnded()) {
+                    return job;
+                }
+                notice = isQueued(job) || job.state() == JobState.PAUSED ? describe(job) : "";
+            } catch (AdminException e) {
+                if (e.status() != 503 || !isStored(started)) {
+                    throw e;
+                }
+                notice = "waiting for the cluster to respond";
+                Thread.sleep(RETRY_AFTER);
+            }
+            if (poll % POLLS_PER_NOTICE == 0 && !notice.isEmpty()) {
+                System.err.println(notice);
             }
         }
     }
@@ -98,9 +166,7 @@ public final class AdminJobs {
             var _ = request.get(CANCEL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException | InterruptedException e) {
             System.err.println(
-                    "cyxcloud: job "
-                            + id
-                            + " may still be running; stop it on the console's Jobs page");
+                    "cyxcloud: job " + id + " may still be running; see 'cyxcloud job list'");
         }
     }
 }

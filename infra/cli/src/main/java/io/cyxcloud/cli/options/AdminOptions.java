@@ -1,18 +1,15 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.s3.auth.core.RequestSigner;
-import io.cyxcloud.server.admin.AdminService;
-import io.cyxcloud.server.admin.HttpAdminClient;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.api.Endpoint;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.admin.AdminService;
+import io.cyxcloud.admin.HttpAdminClient;
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.api.Endpoint;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.transfer.S3Connection;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
-import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 
 /** The options with which an admin command reaches the admin API. */
 public final class AdminOptions {
@@ -43,17 +40,7 @@ public final class AdminOptions {
         return HttpAdminClient.connect(
                 connection.endpoint(),
                 connection.sslContext(),
-                () -> {
-                    AwsCredentials key = connection.credentials().resolveCredentials();
-                    return new RequestSigner(
-                            key.accessKeyId(),
-                            key.secretAccessKey(),
-                            key instanceof AwsSessionCredentials session
-                                    ? session.sessionToken()
-                                    : null,
-                            connection.region(),
-                            HttpAdminClient.SERVICE);
-                });
+                () -> connection.signer(HttpAdminClient.SERVICE));
     }
 
     /** Opens a client for a single call. */

@@ -1,8 +1,8 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.machine.run.LocalServer;
-import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.server.machine.LocalServer;
 import io.cyxcloud.tools.transfer.S3Connection;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import java.net.URI;

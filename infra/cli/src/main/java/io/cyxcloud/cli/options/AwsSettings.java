@@ -1,6 +1,6 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.transfer.S3Connection;
 import java.net.URI;
 import java.net.URISyntaxException;

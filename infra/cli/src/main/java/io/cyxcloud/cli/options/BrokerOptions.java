@@ -1,14 +1,14 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.config.sections.SchemaSection;
-import io.cyxcloud.server.context.LogHistory;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.machine.disk.DiskLabel;
-import io.cyxcloud.server.machine.run.LocalServer;
-import io.cyxcloud.server.machine.run.MachineOptions;
+import io.cyxcloud.machine.disk.DiskLabel;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.sections.SchemaSection;
+import io.cyxcloud.runtime.context.LogHistory;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.server.machine.LocalServer;
+import io.cyxcloud.server.machine.MachineOptions;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.nio.file.Files;
 import java.nio.file.Path;

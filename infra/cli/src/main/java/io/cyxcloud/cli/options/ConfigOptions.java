@@ -1,6 +1,6 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.runtime.config.ConfigLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +12,7 @@ public final class ConfigOptions {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "YAML file; 'cyxcloud config explain' lists the keys.")
+            description = "YAML file; 'cyxcloud config' lists the keys.")
     private @Nullable Path file;
 
     @Option(

@@ -1,7 +1,7 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.server.roles.EmbeddedGateway;
 import io.cyxcloud.tools.transfer.S3Connection;
 import io.cyxcloud.tools.transfer.S3Endpoint;
@@ -25,7 +25,7 @@ public final class EndpointOptions {
     @Option(
             names = "--direct",
             description =
-                    "Bypass the gateways and connect to metadata and storage nodes directly, as"
+                    "Bypass the gateways and connect to metadata and disks directly, as"
                             + " root. Requires a gateway configuration (--config) or a local cluster"
                             + " (--data).")
     private boolean direct;
@@ -57,9 +57,11 @@ public final class EndpointOptions {
             EmbeddedGateway gateway = EmbeddedGateway.start(cluster.gatewayLoader("--direct"));
             RootCredentials root = gateway.root();
             return new S3Endpoint(
-                    gateway.endpoint(),
-                    gateway.region(),
-                    S3Endpoint.keyPair(root.accessKey(), root.secret()),
+                    new S3Connection(
+                            gateway.endpoint(),
+                            gateway.region(),
+                            S3Endpoint.keyPair(root.accessKey(), root.secret()),
+                            null),
                     gateway::close);
         } catch (IOException e) {
             throw new OperatorException("--direct: " + e.getMessage(), e);
@@ -75,7 +77,7 @@ public final class EndpointOptions {
         return new S3Endpoint(connection);
     }
 
-    /** Fails fast if the port is closed. The SDK can wait for minutes on a refused connection. */
+    /** Fails fast if the port is closed. Otherwise each object would fail after its retries. */
     private static void requireListening(URI endpoint) {
         int port = endpoint.getPort();
         if (port < 0) {

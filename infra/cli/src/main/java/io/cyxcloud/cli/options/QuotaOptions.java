@@ -1,9 +1,9 @@
 package io.cyxcloud.cli.options;
 
+import io.cyxcloud.admin.bucket.BucketApi;
 import io.cyxcloud.events.value.Quota;
-import io.cyxcloud.server.admin.bucket.BucketApi;
-import io.cyxcloud.server.config.ByteSize;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.config.ByteSize;
+import io.cyxcloud.runtime.error.OperatorException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -1,8 +1,8 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.machine.peer.PeerAdmin;
-import io.cyxcloud.server.machine.run.LocalServer;
+import io.cyxcloud.machine.peer.PeerAdmin;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.server.machine.LocalServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,7 +1,8 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.migration.RemoteStore;
+import io.cyxcloud.jobs.migration.RemoteStore;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.s3.auth.core.RequestSigner;
 import io.cyxcloud.tools.transfer.S3Connection;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,8 +10,6 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
-import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 
 /** The options that select a second S3 endpoint, to read from. */
 public final class SourceOptions {
@@ -78,14 +77,14 @@ public final class SourceOptions {
 
     static RemoteStore remote(AwsSettings settings) throws IOException {
         S3Connection connection = settings.connection(settings.endpoint().orElseThrow());
-        AwsCredentials key = connection.credentials().resolveCredentials();
+        RequestSigner key = connection.signer("s3");
         Optional<Path> bundle = settings.caBundle();
         return new RemoteStore(
                 connection.endpoint().toString(),
                 connection.region(),
-                key.accessKeyId(),
-                key.secretAccessKey(),
-                key instanceof AwsSessionCredentials session ? session.sessionToken() : null,
+                key.accessKey(),
+                key.secretKey(),
+                key.sessionToken(),
                 bundle.isPresent() && connection.endpoint().getScheme().equals("https")
                         ? Files.readString(bundle.get())
                         : null);

@@ -1,7 +1,7 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.migration.RemoteStore;
+import io.cyxcloud.jobs.migration.RemoteStore;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.json.EventJson;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferProgress;
 import io.cyxcloud.tools.transfer.TransferProgress.Outcome;
@@ -11,6 +11,7 @@ import java.io.Console;
 import java.io.PrintWriter;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 
 /** Terminal interaction for commands: confirmation prompts, progress and results. */
 public final class Terminal {
@@ -55,6 +56,18 @@ public final class Terminal {
         }
     }
 
+    /** Prints a line to stdout at once. */
+    public static void print(CommandSpec spec, Object line) {
+        spec.commandLine().getOut().println(line);
+        spec.commandLine().getOut().flush();
+    }
+
+    /** Prints a line to stderr at once. */
+    public static void note(CommandSpec spec, String line) {
+        spec.commandLine().getErr().println(line);
+        spec.commandLine().getErr().flush();
+    }
+
     /** Prints a command's result: as JSON to stdout, or as text to stderr. */
     public static void printResult(CommandSpec spec, boolean json, Record result) {
         PrintWriter out = json ? spec.commandLine().getOut() : spec.commandLine().getErr();
@@ -76,5 +89,21 @@ public final class Terminal {
                     }
                 });
         return escape.toString();
+    }
+
+    /** Throws a usage error if an option is given together with any of the others. */
+    public static void requireAlone(CommandSpec spec, String option, String... others) {
+        var given = spec.commandLine().getParseResult();
+        for (String other : others) {
+            boolean isGiven =
+                    other.startsWith("-")
+                            ? given.hasMatchedOption(other)
+                            : given.matchedPositionals().stream()
+                                    .anyMatch(one -> one.paramLabel().equals(other));
+            if (isGiven && given.hasMatchedOption(option)) {
+                throw new ParameterException(
+                        spec.commandLine(), option + " cannot be combined with " + other);
+            }
+        }
     }
 }

@@ -1,6 +1,6 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.time.DateTimeException;
 import java.time.Instant;
 

@@ -1,6 +1,6 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.transfer.CopySettings;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import io.cyxcloud.tools.transfer.TransferLocation;
@@ -46,13 +46,12 @@ public final class TransferOptions {
                         sourceOptions.isGiven()
                                 ? EndpointOptions.open(sourceOptions.connection())
                                 : null;
-                S3Endpoint target = options.open();
-                Transfers transfers =
-                        new Transfers(
-                                source == null ? target : source,
-                                target,
-                                new CopySettings(storageClass, !noTags))) {
-            return action.run(transfers);
+                S3Endpoint target = options.open()) {
+            return action.run(
+                    new Transfers(
+                            source == null ? target : source,
+                            target,
+                            new CopySettings(storageClass, !noTags)));
         }
     }
 }

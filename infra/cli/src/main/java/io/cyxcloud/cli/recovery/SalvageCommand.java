@@ -1,13 +1,13 @@
 package io.cyxcloud.cli.recovery;
 
 import io.cyxcloud.cli.options.EndpointOptions;
-import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.ingest.keys.ClientKey;
-import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyRing;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
-import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.runtime.config.sections.KeySection;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.json.EventJson;
 import io.cyxcloud.tools.salvage.DirectoryTarget;
 import io.cyxcloud.tools.salvage.EndpointTarget;
 import io.cyxcloud.tools.salvage.Salvage;
@@ -38,18 +38,18 @@ import picocli.CommandLine.Spec;
 /** Recovers objects from node disks when the event log cannot be restored. */
 @Command(
         name = "salvage",
-        description = "Recover objects from node disks after the log is lost.",
+        description = "Recover objects from disks after the log is lost.",
         footer = {
-            "Use it when 'cyxcloud log recover' fails, or to recover objects written after the"
+            "Use it when 'cyxcloud recover' fails, or to recover objects written after the"
                     + " recovery point.",
-            "The nodes must be stopped, and all their data directories must be accessible on this"
+            "The servers or disk processes must be stopped, and all their data directories must be accessible on this"
                     + " machine. Objects are recovered with their metadata and tags. The result may"
                     + " include deleted objects and incomplete uploads. Objects up to"
                     + " ingest.inlineSizeMax that were not yet packed are recovered from the"
                     + " log's backup on the same disks.",
             "Examples:",
             "  cyxcloud salvage data/d* --to restored",
-            "  cyxcloud salvage /mnt/node-* --key-file master.key --to s3:// --endpoint URL",
+            "  cyxcloud salvage /mnt/disk-* --key-file master.key --to s3:// --endpoint URL",
             "Exit code: 0 if every object found was recovered, 1 otherwise."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -59,7 +59,8 @@ public final class SalvageCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "DIR",
             arity = "1..*",
-            description = "Disks of servers, node data directories, or their parent directories.")
+            description =
+                    "Disks of servers, data directories of disk processes, or their parent directories.")
     private List<Path> directories;
 
     @Option(
@@ -114,9 +115,7 @@ public final class SalvageCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         try (Salvage salvage = new Salvage(directories, keys(), customerKeys(), err::println)) {
             SalvageReport report = run(salvage);
-            PrintWriter out = spec.commandLine().getOut();
-            out.println(json ? EventJson.render(report).toString() : text(report));
-            out.flush();
+            Terminal.print(spec, json ? EventJson.render(report) : text(report));
             return report.isComplete() ? 0 : 1;
         }
     }
@@ -150,13 +149,7 @@ public final class SalvageCommand implements Callable<Integer> {
             throw new OperatorException(
                     keyFile + " does not exist: expected the cluster's key file");
         }
-        try {
-            return passphrase == null
-                    ? FileKeyProvider.open(keyFile)
-                    : FileKeyProvider.open(keyFile, passphrase);
-        } catch (IngestException e) {
-            throw new OperatorException(String.valueOf(e.getMessage()), e);
-        }
+        return KeySection.open(keyFile, passphrase == null ? Path.of("") : passphrase);
     }
 
     private List<ClientKey> customerKeys() throws IOException {

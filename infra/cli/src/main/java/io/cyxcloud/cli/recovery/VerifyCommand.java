@@ -1,12 +1,12 @@
 package io.cyxcloud.cli.recovery;
 
 import io.cyxcloud.cli.options.BrokerOptions;
-import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.ProcessContext;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.tools.audit.Audit;
 import java.io.IOException;
@@ -23,9 +23,9 @@ import picocli.CommandLine.Spec;
         name = "verify",
         description = "Audit metadata against the shards on disk.",
         footer = {
-            "Without --bucket, also compares each node's full inventory with metadata. Each"
+            "Without --bucket, also compares each disk's full inventory with metadata. Each"
                     + " difference is checked again after a few seconds and reported only if it"
-                    + " persists. The command changes nothing, but nodes report the corrupt shards that"
+                    + " persists. The command changes nothing, but disks report the corrupt shards that"
                     + " --deep finds, which triggers repair.",
             "Exit code: 0 if there are no differences, 1 if the audit failed, 3 if there are"
                     + " differences."
@@ -37,12 +37,12 @@ public final class VerifyCommand implements Callable<Integer> {
     @Option(
             names = "--bucket",
             paramLabel = "B",
-            description = "Check only this bucket. Default: all buckets and all nodes.")
+            description = "Check only this bucket. Default: all buckets and all disks.")
     private @Nullable String bucket;
 
     @Option(
             names = "--deep",
-            description = "Make the nodes read and verify every byte of the referenced shards.")
+            description = "Make the disks read and verify every byte of the referenced shards.")
     private boolean deep;
 
     @Option(names = "--json", description = "Print one JSON object per line.")

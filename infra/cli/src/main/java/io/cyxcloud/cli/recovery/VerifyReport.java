@@ -98,7 +98,7 @@ final class VerifyReport {
         }
         NodeId node = finding.node();
         if (node != null) {
-            line.put("node", node.value());
+            line.put("disk", node.value());
         }
         StreamUse use = finding.use();
         if (use != null) {

@@ -1,16 +1,16 @@
 package io.cyxcloud.cli.roles;
 
 import io.cyxcloud.cli.options.ConfigOptions;
+import io.cyxcloud.machine.core.PortBlock;
+import io.cyxcloud.machine.disk.DiskLabel;
 import io.cyxcloud.placement.projection.LocalPostgres;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.machine.core.PortBlock;
-import io.cyxcloud.server.machine.disk.DiskLabel;
-import io.cyxcloud.server.machine.run.LocalServer;
-import io.cyxcloud.server.machine.run.MachineOptions;
-import io.cyxcloud.server.process.LogSetup;
-import io.cyxcloud.server.process.ProcessProgress;
-import io.cyxcloud.server.process.StartupWatch;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.LogSetup;
+import io.cyxcloud.runtime.process.ProcessProgress;
+import io.cyxcloud.runtime.process.StartupWatch;
+import io.cyxcloud.server.machine.LocalServer;
+import io.cyxcloud.server.machine.MachineOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ public final class DevCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         LogSetup.toConsole();
-        ConfigLoader settings = config.loader().setIfAbsent("server.address", "127.0.0.1");
+        ConfigLoader settings = config.loader().setIfAbsent("machine.address", "127.0.0.1");
         if (port != null) {
             settings.set("gateway.port", port, "--port");
         }

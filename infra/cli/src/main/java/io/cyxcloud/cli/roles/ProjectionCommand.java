@@ -1,17 +1,16 @@
 package io.cyxcloud.cli.roles;
 
 import io.cyxcloud.cli.options.BrokerOptions;
-import io.cyxcloud.cli.options.RoleOptions;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.placement.projection.Projection;
 import io.cyxcloud.placement.projection.ProjectionConfig;
 import io.cyxcloud.placement.projection.ProjectionException;
 import io.cyxcloud.placement.projection.ProjectionLag;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.json.EventJson;
+import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.server.roles.ProjectionRole;
-import io.cyxcloud.server.roles.RoleKind;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -22,27 +21,30 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Projects the event log into PostgreSQL tables. Its subcommands administer the tables. */
+/** Administers the PostgreSQL tables of the projection. */
 @Command(
         name = "projection",
-        description = "Project the event log into PostgreSQL tables for SQL queries.",
-        synopsisSubcommandLabel = "[COMMAND]")
+        description = "Show how far the SQL tables lag behind the log, or reset them.")
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class ProjectionCommand implements Callable<Integer> {
-    @Mixin private RoleOptions role = new RoleOptions();
-
     @Spec private CommandSpec spec;
+    @Mixin private BrokerOptions broker;
+
+    @Option(
+            names = "--reset",
+            description =
+                    "Empty the tables. A running projection then rebuilds them from the start of the log.")
+    private boolean reset;
+
+    @Option(names = "--json", description = "Print one JSON object per line.")
+    private boolean json;
 
     @Override
-    public Integer call() throws Exception {
-        return role.run(RoleKind.PROJECTION::start);
-    }
-
-    @Command(name = "lag", description = "Show how many records the tables lag behind the log.")
-    int lag(
-            @Mixin BrokerOptions broker,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws InterruptedException {
+    public Integer call() throws InterruptedException {
+        Terminal.requireAlone(spec, "--reset", "--json");
+        if (reset) {
+            return reset();
+        }
         CyxConfig config = broker.awaitCluster("projection");
         ProjectionConfig tables = ProjectionRole.projectionConfig(config.projection());
         PrintWriter out = spec.commandLine().getOut();
@@ -67,11 +69,7 @@ public final class ProjectionCommand implements Callable<Integer> {
      */
     private record TopicLag(String topic, long lag) {}
 
-    @Command(
-            name = "reset",
-            description = "Empty the tables, so that they are rebuilt from the start of the log.",
-            footer = "A running projection refills the tables automatically.")
-    int reset(@Mixin BrokerOptions broker) throws InterruptedException {
+    private int reset() throws InterruptedException {
         ProjectionConfig tables =
                 ProjectionRole.projectionConfig(broker.awaitCluster("projection").projection());
         var _ =
@@ -80,7 +78,7 @@ public final class ProjectionCommand implements Callable<Integer> {
                     return tables;
                 });
         PrintWriter out = spec.commandLine().getOut();
-        out.println("the tables are empty; 'cyxcloud projection' fills them");
+        out.println("the tables are empty; a running projection fills them");
         out.flush();
         return 0;
     }

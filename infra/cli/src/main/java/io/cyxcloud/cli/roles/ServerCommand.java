@@ -1,20 +1,20 @@
 package io.cyxcloud.cli.roles;
 
+import io.cyxcloud.admin.status.ClusterStatusReader;
 import io.cyxcloud.cli.options.ConfigOptions;
 import io.cyxcloud.cli.status.StatusCommand;
 import io.cyxcloud.ingest.warmup.KernelWarmup;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.machine.disk.Disk;
-import io.cyxcloud.server.machine.run.Machine;
-import io.cyxcloud.server.machine.run.MachineOptions;
-import io.cyxcloud.server.machine.run.ServerEnvironment;
-import io.cyxcloud.server.process.ClassArchive;
-import io.cyxcloud.server.process.IdleMemory;
-import io.cyxcloud.server.process.LogSetup;
-import io.cyxcloud.server.process.ShutdownSignal;
-import io.cyxcloud.server.status.ClusterStatusReader;
-import io.cyxcloud.tools.reconcile.BackupLead;
+import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.ClassArchive;
+import io.cyxcloud.runtime.process.IdleMemory;
+import io.cyxcloud.runtime.process.LogSetup;
+import io.cyxcloud.runtime.process.ShutdownSignal;
+import io.cyxcloud.server.machine.Machine;
+import io.cyxcloud.server.machine.MachineOptions;
+import io.cyxcloud.server.machine.ServerEnvironment;
+import io.cyxcloud.tools.restore.LogRecovery;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -129,7 +129,7 @@ public final class ServerCommand implements Callable<Integer> {
         try (Machine machine = Machine.open(options, ServerCommand::print, stop::fail)) {
             List<Disk> survivors = machine.survivorsOfLoss();
             if (!survivors.isEmpty()) {
-                BackupLead.requireNone(
+                LogRecovery.requireUnneeded(
                         machine.operatorConfig().load(),
                         survivors,
                         options.resume(),
@@ -186,16 +186,16 @@ public final class ServerCommand implements Callable<Integer> {
             loader.set("gateway.port", port, "--port");
         }
         if (address != null) {
-            loader.set("server.address", address, "--address");
+            loader.set("machine.address", address, "--address");
         }
         if (consolePort != null) {
             loader.set("console.port", consolePort, "--console-port");
         }
         if (!peers.isEmpty()) {
-            loader.set("server.peers", String.join(",", peers), "--peer");
+            loader.set("machine.peers", String.join(",", peers), "--peer");
         }
         if (!buckets.isEmpty()) {
-            loader.set("server.buckets", String.join(",", buckets), "--bucket");
+            loader.set("machine.buckets", String.join(",", buckets), "--bucket");
         }
         return loader;
     }

@@ -1,13 +1,13 @@
 package io.cyxcloud.cli.setup;
 
+import io.cyxcloud.admin.keys.KeyAccess;
 import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.server.admin.keys.KeyAccess;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.machine.run.LocalServer;
-import io.cyxcloud.server.pki.CertificateAuthority;
-import io.cyxcloud.server.pki.PemFiles;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.pki.CertificateAuthority;
+import io.cyxcloud.runtime.pki.PemFiles;
+import io.cyxcloud.server.machine.LocalServer;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import java.io.IOException;
 import java.nio.file.Files;

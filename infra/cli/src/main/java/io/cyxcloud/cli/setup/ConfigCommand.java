@@ -1,32 +1,47 @@
 package io.cyxcloud.cli.setup;
 
-import io.cyxcloud.server.config.ConfigKey;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.runtime.config.ConfigKey;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.json.EventJson;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Documents the configuration keys and validates configuration files. */
-@Command(name = "config", description = "Explain the configuration keys, or check a file.")
-public final class ConfigCommand {
-    @Command(
-            name = "explain",
-            description = "List every key with its default and description, as YAML.")
-    int explain(
-            @Option(names = "--json", description = "Print one JSON object per line.")
-                    boolean json) {
+@Command(name = "config", description = "List every setting as YAML, or check a file.")
+@SuppressWarnings("NullAway.Init") // picocli sets the field
+public final class ConfigCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+
+    @Option(names = "--check", paramLabel = "FILE", description = "Validate a configuration file.")
+    private @Nullable Path file;
+
+    @Option(names = "--json", description = "Print one JSON object per line.")
+    private boolean json;
+
+    @Override
+    public Integer call() {
+        Terminal.requireAlone(spec, "--check", "--json");
+        if (file != null) {
+            new ConfigLoader().file(file).load();
+            System.out.println(file + " is valid");
+            return 0;
+        }
         if (json) {
-            System.out.print(EventJson.lines(ConfigKey.of(CyxConfig.class)));
+            System.out.print(EventJson.lines(ConfigKey.publicOf(CyxConfig.class)));
             return 0;
         }
         Set<String> sections = new HashSet<>();
-        for (ConfigKey key : ConfigKey.of(CyxConfig.class)) {
+        for (ConfigKey key : ConfigKey.publicOf(CyxConfig.class)) {
             List<String> names = List.of(key.path().split("\\.", -1));
             int depth = names.size() - 1;
             for (int i = 0; i < depth; i++) {
@@ -45,13 +60,6 @@ public final class ConfigCommand {
                             ? "''"
                             : key.defaultValue());
         }
-        return 0;
-    }
-
-    @Command(name = "check", description = "Validate a configuration file.")
-    int check(@Parameters(paramLabel = "FILE") Path file) {
-        new ConfigLoader().file(file).load();
-        System.out.println(file + " is valid");
         return 0;
     }
 }

@@ -1,11 +1,11 @@
 package io.cyxcloud.cli.setup;
 
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
-import io.cyxcloud.server.pki.CertificateAuthority;
-import io.cyxcloud.server.pki.RootCredentials;
-import io.cyxcloud.server.pki.SecretsDirectory;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.json.EventJson;
+import io.cyxcloud.runtime.pki.CertificateAuthority;
+import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.runtime.pki.SecretsDirectory;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -53,10 +53,10 @@ public final class InitCommand implements Callable<Integer> {
             paramLabel = "ROLE:NAME",
             converter = IdentityConverter.class,
             description =
-                    "Processes to issue certificates for. ROLE is the command that the process runs, such as broker, node or gateway, or operator for CLI commands. NAME is the host name; for a node it is also the node.id.")
+                    "Processes to issue certificates for. ROLE is one of 'cyxcloud role', such as broker, disk or gateway, or operator for CLI commands. NAME is the host name; for a disk it is also the disk.id.")
     List<PeerIdentity> identities;
 
-    /** Parses an identity such as {@code node:dc1-n1}. */
+    /** Parses an identity such as {@code disk:dc1-n1}. */
     static final class IdentityConverter implements ITypeConverter<PeerIdentity> {
         @Override
         public PeerIdentity convert(String text) {
@@ -110,7 +110,9 @@ public final class InitCommand implements Callable<Integer> {
         }
         out.printf(
                 "copy to every process: its certificate and key, and %s%n", pki.resolve("ca.crt"));
-        out.printf("also copy to gateways and consoles: %s and %s%n", secrets.credentials(), keys);
+        out.printf(
+                "also copy to gateways, workers and consoles: %s and %s%n",
+                secrets.credentials(), keys);
         out.printf("also copy to metadata instances: %s%n", keys);
         out.printf(
                 "do not deploy %s; store it safely, with a backup of %s%n",

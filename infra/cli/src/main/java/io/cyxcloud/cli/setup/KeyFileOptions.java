@@ -1,18 +1,18 @@
 package io.cyxcloud.cli.setup;
 
+import io.cyxcloud.admin.api.Endpoint;
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.keys.KeyAccess;
+import io.cyxcloud.admin.keys.KeyApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyFile;
 import io.cyxcloud.ingest.keys.KeySet;
 import io.cyxcloud.ingest.keys.Passphrase;
-import io.cyxcloud.server.admin.api.Endpoint;
-import io.cyxcloud.server.admin.api.None;
-import io.cyxcloud.server.admin.keys.KeyAccess;
-import io.cyxcloud.server.admin.keys.KeyApi;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.machine.run.LocalServer;
-import io.cyxcloud.server.pki.SecretsDirectory;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.pki.SecretsDirectory;
+import io.cyxcloud.server.machine.LocalServer;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

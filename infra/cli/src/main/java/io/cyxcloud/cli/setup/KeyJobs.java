@@ -1,13 +1,14 @@
 package io.cyxcloud.cli.setup;
 
+import io.cyxcloud.admin.api.Endpoint;
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.job.JobApi;
+import io.cyxcloud.admin.keys.KeyApi;
+import io.cyxcloud.admin.keys.KeyNeeds;
+import io.cyxcloud.admin.keys.KeyRewrap;
 import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.AdminOptions;
-import io.cyxcloud.server.admin.api.Endpoint;
-import io.cyxcloud.server.admin.api.None;
-import io.cyxcloud.server.admin.job.JobApi;
-import io.cyxcloud.server.admin.keys.KeyApi;
-import io.cyxcloud.server.admin.keys.KeyNeeds;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.runtime.json.EventJson;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -45,6 +46,17 @@ final class KeyJobs {
             System.out.println(
                     "The labels that 'cyxcloud salvage' reads also need the versions that were current when their data was written.");
         }
+    }
+
+    /** Rewraps, and returns the exit code. */
+    static int rewrap(AdminOptions admin) throws IOException, InterruptedException {
+        KeyRewrap.Position result = run(admin, KeyApi.REWRAP, new None(), KeyRewrap.Position.class);
+        result.lines().forEach(System.out::println);
+        System.out.println(
+                result.partition() < 0
+                        ? "no key has a retired version; see 'cyxcloud keys rotate'"
+                        : result.summary());
+        return result.failureCount() == 0 ? 0 : 1;
     }
 
     /** Prints a job's report, and returns the exit code. */

@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.setup;
 
+import io.cyxcloud.admin.keys.KeyApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.file.DurableFiles;
@@ -9,11 +10,9 @@ import io.cyxcloud.ingest.keys.KeySet;
 import io.cyxcloud.ingest.keys.KeyShares;
 import io.cyxcloud.ingest.keys.Passphrase;
 import io.cyxcloud.ingest.keys.TransitLock;
-import io.cyxcloud.server.admin.api.None;
-import io.cyxcloud.server.admin.keys.KeyApi;
-import io.cyxcloud.server.config.ConfigValue;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.runtime.config.ConfigValue;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.json.EventJson;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -121,7 +120,7 @@ public final class KeysCommand {
                 CLUSTER_KEY_FILE
             })
     int rewrap(@Mixin AdminOptions admin) throws IOException, InterruptedException {
-        return KeyJobs.report(admin, KeyApi.REWRAP, new None());
+        return KeyJobs.rewrap(admin);
     }
 
     @Command(
@@ -143,7 +142,7 @@ public final class KeysCommand {
             throws IOException, InterruptedException {
         if (!yes
                 && !Terminal.confirm(
-                        "'cyxcloud salvage' will lose data written under these versions, and earlier log exports will be of no use for it. Destroy "
+                        "'cyxcloud salvage' will lose data written under these versions, and earlier log exports will be unreadable. Destroy "
                                 + String.join(", ", ids))) {
             throw new OperatorException("no key version was destroyed");
         }

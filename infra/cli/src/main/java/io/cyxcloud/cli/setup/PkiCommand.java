@@ -2,10 +2,10 @@ package io.cyxcloud.cli.setup;
 
 import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
-import io.cyxcloud.server.pki.CertificateAuthority;
-import io.cyxcloud.server.pki.IssuedCertificate;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.json.EventJson;
+import io.cyxcloud.runtime.pki.CertificateAuthority;
+import io.cyxcloud.runtime.pki.IssuedCertificate;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -65,7 +65,7 @@ public final class PkiCommand {
         @Option(
                 names = "--name",
                 required = true,
-                description = "Process name. For a node, this is its node id.")
+                description = "Process name. For a disk, this is its disk id.")
         String name;
 
         PeerIdentity identity() {

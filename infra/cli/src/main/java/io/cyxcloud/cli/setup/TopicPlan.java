@@ -1,9 +1,9 @@
 package io.cyxcloud.cli.setup;
 
-import io.cyxcloud.server.access.LogPermissions;
-import io.cyxcloud.server.broker.RequiredTopic;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.access.LogPermissions;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.log.RequiredTopic;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.cyxcloud.cli.status;
 
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.cluster.ClusterApi;
 import io.cyxcloud.cli.options.AdminOptions;
-import io.cyxcloud.server.admin.api.None;
-import io.cyxcloud.server.admin.cluster.ClusterApi;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

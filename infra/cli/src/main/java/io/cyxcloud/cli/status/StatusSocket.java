@@ -2,7 +2,7 @@ package io.cyxcloud.cli.status;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cyxcloud.server.process.SocketDeadlines;
+import io.cyxcloud.runtime.process.SocketDeadlines;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets {@code cyxcloud status} get its output from a running server, which has the Kafka and query
- * clients loaded already (D271). Only the permissions of the socket's directory restrict access.
+ * clients loaded already. Only the permissions of the socket's directory restrict access.
  *
  * <p>The client sends one byte that selects JSON, and 4 bytes with the milliseconds that the server
  * may wait. The response is the exit code and the output's length, 4 bytes each, and the output.

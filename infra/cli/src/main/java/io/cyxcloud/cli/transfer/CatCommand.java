@@ -1,7 +1,7 @@
 package io.cyxcloud.cli.transfer;
 
 import io.cyxcloud.cli.options.EndpointOptions;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;

@@ -1,7 +1,7 @@
 package io.cyxcloud.cli.transfer;
 
 import io.cyxcloud.cli.options.EndpointOptions;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.runtime.json.EventJson;
 import io.cyxcloud.tools.transfer.BucketContents;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import io.cyxcloud.tools.transfer.TransferLocation;

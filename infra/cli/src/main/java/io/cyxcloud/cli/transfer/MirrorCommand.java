@@ -2,8 +2,8 @@ package io.cyxcloud.cli.transfer;
 
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.cli.options.TransferOptions;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.json.EventJson;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferProgress.Outcome;
 import io.cyxcloud.tools.transfer.Transfers;
@@ -32,7 +32,8 @@ import picocli.CommandLine.Spec;
             "  cyxcloud mirror holidays s3://photos/holidays",
             "  cyxcloud mirror --delete s3://photos /backup/photos",
             "  cyxcloud mirror --source-profile old s3://photos s3://photos",
-            "Exit code: 0 if TO is in sync, 1 otherwise."
+            "Exit code: 0 if every copy and deletion succeeded, 1 otherwise. Attributes such as"
+                    + " tags are copied but not compared; use cp to copy an object again."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class MirrorCommand implements Callable<Integer> {

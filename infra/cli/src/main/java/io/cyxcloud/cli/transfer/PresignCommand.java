@@ -1,12 +1,16 @@
 package io.cyxcloud.cli.transfer;
 
 import io.cyxcloud.cli.options.EndpointOptions;
-import io.cyxcloud.server.config.ConfigValue;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.runtime.config.ConfigValue;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.tools.transfer.S3Connection;
 import io.cyxcloud.tools.transfer.TransferLocation;
-import io.cyxcloud.tools.transfer.TransferLocation.Remote;
+import java.net.URI;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -15,11 +19,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.awscore.presigner.PresignedRequest;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.services.s3.S3Configuration;
-import software.amazon.awssdk.services.s3.presigner.S3Presigner;
 
 /** Signs a URL. It sends no request. */
 @Command(
@@ -60,41 +59,31 @@ public final class PresignCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Remote object = TransferLocation.remote(location);
-        if (object.key().isEmpty()) {
-            throw new OperatorException(object + " is a bucket: expected s3://BUCKET/KEY");
-        }
+        S3Request request =
+                TransferLocation.remote(location).request(put ? "PUT" : "GET", versionId);
         if (put && versionId != null) {
             throw new OperatorException("--put cannot be combined with --version-id");
         }
         Duration validity = validity();
         S3Connection connection = options.connection();
-        try (S3Presigner signer =
-                S3Presigner.builder()
-                        .endpointOverride(connection.endpoint())
-                        .region(Region.of(connection.region()))
-                        .credentialsProvider(
-                                StaticCredentialsProvider.create(
-                                        connection.credentials().resolveCredentials()))
-                        .serviceConfiguration(
-                                S3Configuration.builder().pathStyleAccessEnabled(true).build())
-                        .build()) {
-            PresignedRequest signed =
-                    put
-                            ? signer.presignPutObject(sign ->
-                                    sign.signatureDuration(validity)
-                                            .putObjectRequest(request ->
-                                                    request.bucket(object.bucket())
-                                                            .key(object.key())))
-                            : signer.presignGetObject(sign ->
-                                    sign.signatureDuration(validity)
-                                            .getObjectRequest(request ->
-                                                    request.bucket(object.bucket())
-                                                            .key(object.key())
-                                                            .versionId(versionId)));
-            spec.commandLine().getOut().println(signed.url());
-            spec.commandLine().getOut().flush();
-        }
+        URI endpoint = connection.endpoint();
+        // Clients leave a standard port out of the Host header.
+        String host =
+                endpoint.getAuthority()
+                        .replaceFirst(endpoint.getScheme().equals("https") ? ":443$" : ":80$", "");
+        RequestHead head =
+                RequestHead.of(
+                        request.method(),
+                        request.target(endpoint),
+                        Headers.of(Map.of("host", host)));
+        String query =
+                connection
+                        .signer("s3")
+                        .presign(head, validity.toSeconds(), System.currentTimeMillis());
+        spec.commandLine()
+                .getOut()
+                .println(endpoint.getScheme() + "://" + host + head.rawPath() + "?" + query);
+        spec.commandLine().getOut().flush();
         return 0;
     }
 

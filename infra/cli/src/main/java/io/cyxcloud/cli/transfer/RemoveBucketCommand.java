@@ -2,7 +2,8 @@ package io.cyxcloud.cli.transfer;
 
 import io.cyxcloud.cli.options.EndpointOptions;
 import io.cyxcloud.cli.options.Terminal;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.transfer.BucketContents;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import io.cyxcloud.tools.transfer.TransferLocation;
@@ -58,7 +59,7 @@ public final class RemoveBucketCommand implements Callable<Integer> {
             contents.deleteBucket();
             Terminal.printResult(spec, json, new Done(remote.bucket(), deleted));
         } catch (OperatorException e) {
-            if (!force && S3Endpoint.status(e) == HttpURLConnection.HTTP_CONFLICT) {
+            if (!force && RejectedRequestException.statusOf(e) == HttpURLConnection.HTTP_CONFLICT) {
                 throw new OperatorException(
                         e.getMessage() + " Use --force to delete its contents too.", e);
             }

@@ -2,7 +2,7 @@ package io.cyxcloud.cli.transfer;
 
 import io.cyxcloud.cli.options.EndpointOptions;
 import io.cyxcloud.cli.options.Terminal;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  cyxcloud rm s3://photos/2026/cat.jpg",
             "  cyxcloud rm -r s3://photos/2026/",
-            "To undo an accidental deletion, see 'cyxcloud bucket rewind'."
+            "To undo an accidental deletion, see 'cyxcloud bucket restore'."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class RemoveCommand implements Callable<Integer> {

@@ -4,15 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.cli.options.EndpointOptions;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.jobs.copy.RemoteBucket;
+import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
+import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import java.io.PrintWriter;
 import java.net.HttpURLConnection;
-import java.util.List;
+import java.net.ProtocolException;
+import java.time.Instant;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -21,8 +25,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
-import software.amazon.awssdk.services.s3.model.Tag;
 
 /** Prints an object's metadata. */
 @Command(
@@ -47,7 +49,7 @@ public final class StatCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
     @Override
-    public Integer call() {
+    public Integer call() throws ProtocolException {
         Remote object = TransferLocation.remote(location);
         ObjectNode fields;
         try (S3Endpoint endpoint = options.open()) {
@@ -64,45 +66,49 @@ public final class StatCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static ObjectNode fields(Remote object, HeadObjectResponse head) {
+    private static ObjectNode fields(Remote object, Headers head) throws ProtocolException {
+        ListedKeyVersion version = RemoteBucket.described(object.key(), null, head);
         ObjectNode fields =
                 JsonNodeFactory.instance
                         .objectNode()
                         .put("bucket", object.bucket())
                         .put("key", object.key())
-                        .put("sizeBytes", head.contentLength())
-                        .put("time", head.lastModified().toString())
-                        .put("etag", head.eTag())
-                        .put("versionId", head.versionId())
+                        .put("sizeBytes", version.sizeBytes())
+                        .put("time", Instant.ofEpochMilli(version.modifiedMs()).toString())
+                        .put("etag", head.first("etag"))
+                        .put("versionId", head.first("x-amz-version-id"))
                         .put(
                                 "storageClass",
-                                Objects.requireNonNullElse(head.storageClassAsString(), "STANDARD"))
-                        .put("contentType", head.contentType())
-                        .put("contentEncoding", head.contentEncoding())
-                        .put("contentLanguage", head.contentLanguage())
-                        .put("contentDisposition", head.contentDisposition())
-                        .put("cacheControl", head.cacheControl())
-                        .put("expires", head.expiresString())
-                        .put("encryption", head.serverSideEncryptionAsString())
-                        .put("encryptionKey", head.ssekmsKeyId())
-                        .put("expiration", head.expiration())
-                        .put("lockMode", head.objectLockModeAsString())
+                                Objects.requireNonNullElse(
+                                        head.first("x-amz-storage-class"), "STANDARD"))
+                        .put("contentType", head.first("content-type"))
+                        .put("contentEncoding", head.first("content-encoding"))
+                        .put("contentLanguage", head.first("content-language"))
+                        .put("contentDisposition", head.first("content-disposition"))
+                        .put("cacheControl", head.first("cache-control"))
+                        .put("expires", head.first("expires"))
+                        .put("encryption", head.first("x-amz-server-side-encryption"))
                         .put(
-                                "retainUntil",
-                                Objects.toString(head.objectLockRetainUntilDate(), null))
-                        .put("legalHold", head.objectLockLegalHoldStatusAsString());
+                                "encryptionKey",
+                                head.first("x-amz-server-side-encryption-aws-kms-key-id"))
+                        .put("expiration", head.first("x-amz-expiration"))
+                        .put("lockMode", head.first("x-amz-object-lock-mode"))
+                        .put("retainUntil", head.first("x-amz-object-lock-retain-until-date"))
+                        .put("legalHold", head.first("x-amz-object-lock-legal-hold"));
         fields.properties().removeIf(field -> field.getValue().isNull());
-        new TreeMap<>(head.metadata()).forEach(fields.putObject("metadata")::put);
+        ObjectNode metadata = fields.putObject("metadata");
+        head.names().stream()
+                .filter(name -> name.startsWith("x-amz-meta-"))
+                .forEach(name ->
+                        metadata.put(name.substring("x-amz-meta-".length()), head.first(name)));
         return fields;
     }
 
     private void addTags(ObjectNode fields, S3Endpoint endpoint, Remote object) {
         try {
-            List<Tag> tags = endpoint.tags(object, versionId);
-            ObjectNode all = fields.putObject("tags");
-            tags.forEach(tag -> all.put(tag.key(), tag.value()));
+            endpoint.tags(object, versionId).forEach(fields.putObject("tags")::put);
         } catch (OperatorException e) {
-            if (S3Endpoint.status(e) != HttpURLConnection.HTTP_FORBIDDEN) {
+            if (RejectedRequestException.statusOf(e) != HttpURLConnection.HTTP_FORBIDDEN) {
                 throw e;
             }
             spec.commandLine()

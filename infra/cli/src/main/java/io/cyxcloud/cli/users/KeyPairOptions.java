@@ -1,7 +1,7 @@
 package io.cyxcloud.cli.users;
 
-import io.cyxcloud.server.admin.identity.UserApi;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.admin.identity.UserApi;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,14 +1,14 @@
 package io.cyxcloud.cli.users;
 
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.identity.PolicyApi;
+import io.cyxcloud.admin.identity.UserApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.QuotaOptions;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.value.Quota;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.identity.PolicyApi;
-import io.cyxcloud.server.admin.identity.UserApi;
-import io.cyxcloud.server.config.ByteSize;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.config.ByteSize;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.cyxcloud.cli.users;
 
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.identity.UserApi;
 import io.cyxcloud.cli.options.AdminOptions;
-import io.cyxcloud.server.admin.api.None;
-import io.cyxcloud.server.admin.identity.UserApi;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.cyxcloud.cli.users;
 
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.identity.PolicyApi;
+import io.cyxcloud.admin.identity.UserApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.events.identity.EntityKind;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import io.cyxcloud.s3.protocol.core.S3Exception;
-import io.cyxcloud.server.admin.api.None;
-import io.cyxcloud.server.admin.identity.PolicyApi;
-import io.cyxcloud.server.admin.identity.UserApi;
-import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.cyxcloud.cli.users;
 
-import io.cyxcloud.server.admin.api.Documents;
-import io.cyxcloud.server.admin.identity.PolicyApi;
-import io.cyxcloud.server.admin.identity.UserApi;
+import io.cyxcloud.admin.api.Documents;
+import io.cyxcloud.admin.identity.PolicyApi;
+import io.cyxcloud.admin.identity.UserApi;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

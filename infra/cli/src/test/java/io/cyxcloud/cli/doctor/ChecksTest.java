@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.cyxcloud.cli.doctor.Diagnosis.Grade;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.server.broker.RequiredTopic;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.log.RequiredTopic;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;

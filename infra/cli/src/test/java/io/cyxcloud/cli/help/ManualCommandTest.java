@@ -49,7 +49,7 @@ class ManualCommandTest {
 
     private static String run(String... arguments) {
         StringWriter output = new StringWriter();
-        CommandLine line = CyxCloud.commandLine();
+        CommandLine line = CyxCloud.commandLineFor(arguments);
         line.setOut(new PrintWriter(output, true));
         line.setErr(new PrintWriter(output, true));
         assertThat(line.execute(arguments)).as("%s", output).isZero();

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.cli.options.TimestampArgument;
-import io.cyxcloud.events.query.AppliedPosition;
-import io.cyxcloud.events.query.MetadataTable;
-import io.cyxcloud.events.query.PartitionDigest;
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.placement.api.query.AppliedPosition;
+import io.cyxcloud.placement.api.query.MetadataTable;
+import io.cyxcloud.placement.api.query.PartitionDigest;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -32,7 +32,7 @@ class DigestReportTest {
                 .containsExactly(ONE, TWO);
         assertThatThrownBy(() -> DigestReport.parse("{\"a\": 1}"))
                 .isInstanceOf(OperatorException.class)
-                .hasMessageContaining("cyxcloud state digest --json");
+                .hasMessageContaining("cyxcloud log digest --json");
         assertThatThrownBy(() -> DigestReport.parse("no json"))
                 .isInstanceOf(OperatorException.class);
     }

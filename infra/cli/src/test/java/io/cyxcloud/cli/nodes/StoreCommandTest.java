@@ -52,7 +52,7 @@ final class StoreCommandTest {
     }
 
     private int run(String... arguments) {
-        CommandLine line = CyxCloud.commandLine();
+        CommandLine line = CyxCloud.commandLineFor(arguments);
         line.setOut(new PrintWriter(output));
         line.setErr(new PrintWriter(output));
         return line.execute(arguments);
@@ -64,7 +64,7 @@ final class StoreCommandTest {
 
     @Test
     void checkPassesOnIntactStore() {
-        assertThat(run("store", "check", directory.toString())).as(output.toString()).isZero();
+        assertThat(run("store", "--check", directory.toString())).as(output.toString()).isZero();
         assertThat(output.toString()).isEqualTo(directory + " is intact" + System.lineSeparator());
     }
 
@@ -75,7 +75,7 @@ final class StoreCommandTest {
         segment[2 * 8_192 + 20] ^= 1; // header of shard 2
         Files.write(segment(), segment);
 
-        assertThat(run("store", "check", directory.toString())).isEqualTo(1);
+        assertThat(run("store", "--check", directory.toString())).isEqualTo(1);
 
         assertThat(output.toString())
                 .contains(shard(1) + ": CORRUPT")
@@ -87,34 +87,34 @@ final class StoreCommandTest {
     void checkDetectsMissingSegment() throws IOException {
         Files.delete(segment());
 
-        assertThat(run("store", "check", directory.toString())).isEqualTo(1);
+        assertThat(run("store", "--check", directory.toString())).isEqualTo(1);
         assertThat(output.toString()).contains("is beyond the end of the segments");
     }
 
     @Test
     void printsStatsAndDumpsShard() throws IOException {
-        assertThat(run("store", "stats", directory.toString())).isZero();
+        assertThat(run("store", directory.toString())).isZero();
         assertThat(output.toString())
                 .contains("shards         " + (COUNT - 1))
                 .contains("payload bytes  " + (COUNT - 1) * 5_000);
 
         Path file = directory.resolve("out");
-        assertThat(run("store", "dump", directory + "", shard(7) + "", "--to", file + "")).isZero();
+        assertThat(run("store", directory + "", shard(7) + "", "--to", file + "")).isZero();
         assertThat(output.toString()).contains("location 0:57344").contains("verdict  intact");
         assertThat(Files.readAllBytes(file)).isEqualTo(bytes(7));
 
-        assertThat(run("store", "dump", directory + "", shard(3) + "")).isEqualTo(1);
+        assertThat(run("store", directory + "", shard(3) + "")).isEqualTo(1);
         assertThat(output.toString()).contains(shard(3) + " is not in " + directory);
     }
 
     @Test
     void rejectsDirectoryInUse() {
         try (ShardEngine engine = ShardEngine.open(directory, EngineConfig.ofCapacity(1L << 40))) {
-            assertThat(run("store", "check", directory.toString())).isEqualTo(1);
-            assertThat(output.toString()).contains("is in use by another storage node");
+            assertThat(run("store", "--check", directory.toString())).isEqualTo(1);
+            assertThat(output.toString()).contains("is in use by another process");
             assertThat(engine.usedBytes()).isPositive();
         }
-        assertThat(run("store", "check", directory.resolve("nothing") + "")).isEqualTo(1);
+        assertThat(run("store", "--check", directory.resolve("nothing") + "")).isEqualTo(1);
         assertThat(output.toString()).contains("holds no segments");
     }
 }

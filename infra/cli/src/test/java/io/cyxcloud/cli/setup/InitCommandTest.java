@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
-import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -45,7 +45,7 @@ class InitCommandTest {
 
     @Test
     void generatesSecretsAndKeepsThemOnRerun() throws IOException {
-        assertThat(run("node:node-1", "gateway:gateway-1")).as(printed.toString()).isZero();
+        assertThat(run("disk:node-1", "gateway:gateway-1")).as(printed.toString()).isZero();
         assertThat(printed.toString()).containsPattern("to metadata instances: .*master.key");
         var first = files();
         assertThat(first.keySet())
@@ -54,27 +54,27 @@ class InitCommandTest {
                         "keys/master.key",
                         "pki/ca.crt",
                         "pki/ca.key",
-                        "pki/node-node-1.crt",
-                        "pki/node-node-1.key",
+                        "pki/disk-node-1.crt",
+                        "pki/disk-node-1.key",
                         "pki/gateway-gateway-1.key");
         RootCredentials.read(directory.resolve("secrets/credentials"));
         FileKeyProvider.open(directory.resolve("secrets/keys/master.key"));
 
-        assertThat(run("node:node-1", "node:node-2")).as(printed.toString()).isZero();
-        assertThat(files()).containsKey("pki/node-node-2.crt");
-        assertThat(files().get("pki/node-node-1.key")).isEqualTo(first.get("pki/node-node-1.key"));
+        assertThat(run("disk:node-1", "disk:node-2")).as(printed.toString()).isZero();
+        assertThat(files()).containsKey("pki/disk-node-2.crt");
+        assertThat(files().get("pki/disk-node-1.key")).isEqualTo(first.get("pki/disk-node-1.key"));
         assertThat(files().get("keys/master.key")).isEqualTo(first.get("keys/master.key"));
         assertThat(files().get("credentials")).isEqualTo(first.get("credentials"));
     }
 
     @Test
     void printsFilePathsAsJson() {
-        assertThat(run("--json", "node:node-1", "gateway:gateway-1")).isZero();
+        assertThat(run("--json", "disk:node-1", "gateway:gateway-1")).isZero();
         assertThat(printed.toString().lines())
                 .hasSize(2)
                 .first()
                 .asString()
-                .startsWith("{\"role\":\"node\",\"name\":\"node-1\",\"certificate\":\"");
+                .startsWith("{\"role\":\"disk\",\"name\":\"node-1\",\"certificate\":\"");
     }
 
     @Test

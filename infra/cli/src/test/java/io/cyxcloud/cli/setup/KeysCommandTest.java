@@ -23,7 +23,7 @@ class KeysCommandTest {
     private final StringWriter errors = new StringWriter();
 
     private int run(String... arguments) {
-        CommandLine line = CyxCloud.commandLine();
+        CommandLine line = CyxCloud.commandLineFor(arguments);
         line.setErr(new PrintWriter(errors, true));
         return line.execute(arguments);
     }

@@ -55,13 +55,13 @@ class SimulateCommandTest {
     @Test
     void reportsImpossiblePlacementAndUnknownClass() {
         assertThat(run("simulate", "--nodes=10", "--datacenters=2")).isEqualTo(1);
-        assertThat(err.toString()).contains("STANDARD needs 14 nodes");
+        assertThat(err.toString()).contains("STANDARD needs 14 disks");
         assertThat(run("simulate", "--class=GOLD")).isEqualTo(1);
         assertThat(err.toString()).contains("there is no class GOLD");
     }
 
     private int run(String... arguments) {
-        CommandLine line = CyxCloud.commandLine();
+        CommandLine line = CyxCloud.commandLineFor(arguments);
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(err, true));
         return line.execute(arguments);

@@ -3,7 +3,7 @@ package io.cyxcloud.cli.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.cli.status.StatusSocket.Output;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

@@ -2,11 +2,11 @@ package io.cyxcloud.cli.users;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.admin.identity.PolicyApi;
+import io.cyxcloud.admin.identity.UserApi;
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.s3.identity.AccessKeyPair;
-import io.cyxcloud.server.admin.identity.PolicyApi;
-import io.cyxcloud.server.admin.identity.UserApi;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -34,7 +34,7 @@ class UserCommandTest {
     private final StringWriter err = new StringWriter();
 
     private int run(String... arguments) {
-        CommandLine line = CyxCloud.commandLine();
+        CommandLine line = CyxCloud.commandLineFor(arguments);
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(err, true));
         return line.execute(arguments);

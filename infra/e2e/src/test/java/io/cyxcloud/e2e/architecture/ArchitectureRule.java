@@ -118,7 +118,7 @@ record ArchitectureRule(String name, List<String> mustExist, ArchRule rule) {
     }
 
     /** Requires a package-info with {@code @NullMarked} in every package that has a class. */
-    static ArchitectureRule nullMarked(String from, String generated) {
+    static ArchitectureRule nullMarked(String from) {
         DescribedPredicate<JavaClass> marked =
                 DescribedPredicate.describe(
                         "in a package with @NullMarked",
@@ -135,8 +135,6 @@ record ArchitectureRule(String name, List<String> mustExist, ArchRule rule) {
                 ArchRuleDefinition.classes()
                         .that()
                         .resideInAPackage(from)
-                        .and()
-                        .resideOutsideOfPackage(generated)
                         .should(ArchCondition.from(marked)));
     }
 }

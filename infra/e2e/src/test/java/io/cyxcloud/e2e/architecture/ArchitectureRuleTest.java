@@ -63,7 +63,7 @@ class ArchitectureRuleTest {
 
     @Test
     void nullMarks() {
-        assertViolated(ArchitectureRule.nullMarked(ALL, FIXTURE + ".none.."), "unmarked.Plain");
+        assertViolated(ArchitectureRule.nullMarked(ALL), "unmarked.Plain");
     }
 
     @Test
@@ -71,7 +71,7 @@ class ArchitectureRuleTest {
         String marked = FIXTURE + ".marked..";
         assertPasses(ArchitectureRule.pure(marked));
         assertPasses(ArchitectureRule.named(marked));
-        assertPasses(ArchitectureRule.nullMarked(marked, FIXTURE + ".none.."));
+        assertPasses(ArchitectureRule.nullMarked(marked));
     }
 
     @Test
@@ -81,7 +81,7 @@ class ArchitectureRuleTest {
         assertViolated(ArchitectureRule.dependsOnlyOn(nothing, List.of()), nothing);
         assertViolated(ArchitectureRule.confined(nothing, List.of("java.."), List.of()), nothing);
         assertViolated(ArchitectureRule.named(nothing), nothing);
-        assertViolated(ArchitectureRule.nullMarked(nothing, FIXTURE + ".none.."), nothing);
+        assertViolated(ArchitectureRule.nullMarked(nothing), nothing);
     }
 
     private static void assertViolated(ArchitectureRule rule, String named) {

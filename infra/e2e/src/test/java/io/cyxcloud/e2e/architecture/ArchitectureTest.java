@@ -15,8 +15,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.cyxcloud.events.json.Json;
-import io.cyxcloud.server.config.ByteSize;
-import io.cyxcloud.server.config.Yaml;
+import io.cyxcloud.runtime.config.ByteSize;
+import io.cyxcloud.runtime.config.Yaml;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,6 @@ import org.junit.jupiter.api.TestFactory;
 class ArchitectureTest {
     private static final String ALL = "io.cyxcloud..";
     private static final String PERF = "io.cyxcloud.perf..";
-    private static final String AVRO = "io.cyxcloud.events.avro..";
 
     private static final List<String> EVENTS = packages("events");
     private static final List<String> SHARD_CLIENT =
@@ -45,9 +44,13 @@ class ArchitectureTest {
                     "placement.restore",
                     "placement.selection");
 
-    /** The modules outside {@code infra/}, with their servers. */
+    /** The modules that know nothing of a process's configuration. */
     private static final List<String> SERVICES =
             packages("events", "shardstore", "ingest", "placement", "repair", "s3");
+
+    /** The admin API and the modules between it and the services. */
+    private static final List<String> PLATFORM =
+            packages("runtime", "kafka", "machine", "backup", "jobs", "admin");
 
     private static final JavaClasses CLASSES =
             new ClassFileImporter()
@@ -72,17 +75,32 @@ class ArchitectureTest {
                         module(
                                 packages("simulator"),
                                 List.of(EVENTS, packages("placement", "repair"))),
-                        module(packages("server"), List.of(SERVICES)),
-                        module(packages("tools"), List.of(SERVICES, packages("server"))),
-                        module(packages("billing"), List.of(SERVICES, packages("server"))),
+                        above("runtime"),
+                        above("kafka", "runtime"),
+                        above("machine", "runtime", "kafka"),
+                        above("backup", "runtime"),
+                        above("jobs", "runtime"),
+                        above("billing", "runtime"),
+                        module(packages("admin"), List.of(SERVICES, PLATFORM)),
+                        module(packages("console"), List.of(SERVICES, PLATFORM)),
+                        module(packages("tools"), List.of(SERVICES, PLATFORM)),
+                        module(
+                                packages("server"),
+                                List.of(SERVICES, PLATFORM, packages("console"))),
                         module(
                                 packages("cli"),
                                 List.of(
                                         SERVICES,
-                                        packages("server", "tools", "billing", "simulator"))),
+                                        PLATFORM,
+                                        packages(
+                                                "console",
+                                                "server",
+                                                "tools",
+                                                "billing",
+                                                "simulator"))),
                         module(
                                 packages("perf"),
-                                List.of(SERVICES, packages("server", "tools", "cli"))))
+                                List.of(SERVICES, PLATFORM, packages("server", "tools", "cli"))))
                 .flatMap(tests -> tests);
     }
 
@@ -110,8 +128,6 @@ class ArchitectureTest {
     @TestFactory
     Stream<DynamicTest> libraryTypesStayInTheirPackages() {
         return tests(
-                ArchitectureRule.confined(
-                        ALL, List.of(AVRO), List.of(AVRO, "io.cyxcloud.events.codec..")),
                 ArchitectureRule.confined(
                         ALL,
                         List.of("io.vertx.."),
@@ -189,7 +205,7 @@ class ArchitectureTest {
         String endOffsets = "io.cyxcloud.placement.endoffsets";
         noClasses()
                 .that()
-                .resideOutsideOfPackages(endOffsets, "io.cyxcloud.server.broker")
+                .resideOutsideOfPackages(endOffsets, "io.cyxcloud.kafka.broker")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(
@@ -206,13 +222,34 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
+    @Test
+    void internalsOfTheBrokerAndOfKafkaStreamsAreConfined() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.cyxcloud.kafka..")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(
+                        "(kafka|org.apache.kafka.(controller|image|metadata|network|raft|server|snapshot|storage))\\..*")
+                .check(CLASSES);
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.cyxcloud.placement..")
+                .and()
+                .haveNameNotMatching(".*\\.StreamsClients(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("org.apache.kafka.(streams|clients).*\\.internals\\..*")
+                .check(CLASSES);
+    }
+
     /** Code that must survive a power cut writes through {@code DurableFiles}. */
     @Test
     void onlyListedClassesWriteFilesDirectly() {
         // metrics files and positions are written at every start; documents can be generated again
         String disposable =
                 "ProcessMonitor|ManualCommand|SimulateCommand|MigrationReport|StoreDirectory|DiskLock";
-        String syncedAfterwards = "Salvage|ReconcileCommand|StateDisk";
+        String syncedAfterwards = "Salvage|recovery\\.Reconciliation|StateDisk";
         String writes = "write|writeString|move|copy|newOutputStream|newBufferedWriter";
         noClasses()
                 .that()
@@ -252,11 +289,15 @@ class ArchitectureTest {
 
     @TestFactory
     Stream<DynamicTest> namesAndNulls() {
-        return tests(ArchitectureRule.named(ALL), ArchitectureRule.nullMarked(ALL, AVRO));
+        return tests(ArchitectureRule.named(ALL), ArchitectureRule.nullMarked(ALL));
     }
 
     private static List<String> packages(String... names) {
         return Stream.of(names).map(name -> "io.cyxcloud." + name + "..").toList();
+    }
+
+    private static Stream<DynamicTest> above(String name, String... dependencies) {
+        return module(packages(name), List.of(SERVICES, packages(dependencies)));
     }
 
     /** Allows the packages of a module to use only each other and the listed modules. */

@@ -6,7 +6,6 @@ import static io.cyxcloud.e2e.capacity.FullCluster.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
@@ -37,7 +36,6 @@ import software.amazon.awssdk.services.s3.model.ObjectLockLegalHoldStatus;
  */
 @Tag("faults")
 @Tag("long")
-@Tag("concurrent")
 final class FullFileSystemIT {
     private static final int SIZE = 4 << 20;
     private static final int MIB = 1 << 20;
@@ -94,7 +92,7 @@ final class FullFileSystemIT {
     /** The nodes must stop filling the file system before the broker does. */
     private static SeparateRoles start(Path mount) throws Exception {
         return SeparateRoles.start(
-                mount, Layout.FOUR_DATACENTERS, "node.capacity=22MiB", "node.diskFreeMin=80MiB");
+                mount, Layout.FOUR_DATACENTERS, "disk.capacity=22MiB", "disk.freeMin=80MiB");
     }
 
     private static String putLockedNoncurrentVersion(S3AsyncClient s3) {
@@ -117,7 +115,7 @@ final class FullFileSystemIT {
     private static List<String> fillNodes(SeparateRoles cluster, TestBucketClient objects) {
         List<String> keys = FullCluster.fill(objects, "o", SIZE);
         eventually(
-                "status reports full nodes",
+                "status reports full disks",
                 () ->
                         assertThat(run(cluster, "status"))
                                 .contains("disks are full", "history trim"));
@@ -153,7 +151,7 @@ final class FullFileSystemIT {
         readPast.run();
 
         assertThat(run(cluster, "history", "trim", "--keep", "0s", "--yes"))
-                .contains("history now starts at", "MiB freed, 0 of 14 nodes full");
+                .contains("history now starts at", "MiB freed, 0 of 14 disks full");
 
         assertThat(TestBucketClient.rejection(readPast).statusCode()).isEqualTo(400);
         eventually("writes after the trim", () -> objects.put("new", SIZE));
@@ -236,13 +234,7 @@ final class FullFileSystemIT {
     private static String accessLog(SeparateRoles cluster) {
         KafkaAccess kafka = cluster.kafka();
         StringBuilder records = new StringBuilder();
-        EventTail<AccessRecord> tail =
-                new EventTail<>(kafka, Topics.ACCESS_LOG, EventTail.From.BEGINNING);
-        try {
-            tail.drain((_, _, request) -> records.append(request));
-        } finally {
-            tail.closeIdle();
-        }
+        EventTail.readAll(kafka, Topics.ACCESS_LOG, (_, _, request) -> records.append(request));
         return records.toString();
     }
 

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that reach their configured capacity, with all data in their open segments. */
 @Tag("faults")
-@Tag("concurrent")
 final class FullNodesIT {
     private static final int SIZE = 4 << 20;
 
@@ -25,9 +24,9 @@ final class FullNodesIT {
                         MachineCluster.start(
                                 data,
                                 14,
-                                "node.capacity=4MiB",
-                                "placement.autoTrimPercent=85",
-                                "placement.autoTrimKeep=0s");
+                                "disk.capacity=4MiB",
+                                "history.autoTrimPercent=85",
+                                "history.autoTrimKeep=0s");
                 TestBucketClient objects = new TestBucketClient(cluster, "full")) {
             objects.createBucket();
 
@@ -38,9 +37,9 @@ final class FullNodesIT {
             eventually("space of the rejected upload", () -> objects.put("first", 8 * SIZE));
 
             List<String> keys = FullCluster.fill(objects, "a", SIZE);
-            assertThat(run(cluster, "object", "erase", "full", "first", "--yes"))
-                    .contains("erased");
-            eventually("space of the erased object", () -> objects.put("second", 7 * SIZE));
+            assertThat(run(cluster, "object", "purge", "full", "first", "--yes"))
+                    .contains("purged");
+            eventually("space of the purged object", () -> objects.put("second", 7 * SIZE));
 
             keys.addAll(FullCluster.fill(objects, "b", SIZE));
             objects.delete("second");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.e2e.support.GarbageChecker;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
-import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.protocol.PeerRole;
@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
  * according to both the log and their own indexes.
  */
 @Tag("faults")
-@Tag("concurrent")
 class GarbageCollectionIT {
     private static final int SIZE = 300_000;
     private static final Duration COLLECTION_TIMEOUT = Duration.ofMinutes(2);
@@ -48,8 +47,8 @@ class GarbageCollectionIT {
                                 "ingest.lease=8s",
                                 // The interrupted write has stored some chunks.
                                 "ingest.chunkSize=2MiB",
-                                "placement.unplacedRetention=10s",
-                                "placement.horizon=2s");
+                                "metadata.unplacedRetention=10s",
+                                "history.window=2s");
                 TestBucketClient objects = new TestBucketClient(cluster, "garbage", 4)) {
             objects.createBucket();
 

@@ -12,8 +12,8 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.Metadata;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.MachineCluster;
@@ -55,7 +55,6 @@ import software.amazon.awssdk.services.s3.model.GetObjectRequest;
  * Tests packs while the background packer runs. The cases share one cluster, which the last stops.
  */
 @Tag("faults")
-@Tag("concurrent")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("NullAway.Init") // start() sets the fields
@@ -85,7 +84,7 @@ class PackingIT {
                         14,
                         "ingest.packAfter=1s",
                         "ingest.packEvery=500ms",
-                        "placement.horizon=2s",
+                        "history.window=2s",
                         "repair.grace=1s");
         objects = new TestBucketClient(cluster, BUCKET, 4);
         s3 = objects.client();
@@ -158,7 +157,7 @@ class PackingIT {
 
         inParallel(sparse.subList(1, sparse.size()), objects::delete);
         stored.removeAll(sparse.subList(1, sparse.size()));
-        Commands.output("object", "erase", BUCKET, erased.getFirst(), "--yes", cluster.option());
+        Commands.output("object", "purge", BUCKET, erased.getFirst(), "--yes", cluster.option());
         stored.remove(erased.getFirst());
 
         await("one pack to be compacted and the other to be deleted")

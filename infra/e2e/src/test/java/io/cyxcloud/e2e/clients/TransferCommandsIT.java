@@ -1,23 +1,44 @@
 package io.cyxcloud.e2e.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
+import io.cyxcloud.e2e.operations.AdminSession;
+import io.cyxcloud.e2e.operations.S3Relay;
+import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.s3.tagging.core.Tagging;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.tools.transfer.CopySettings;
+import io.cyxcloud.tools.transfer.Moves;
+import io.cyxcloud.tools.transfer.S3Connection;
+import io.cyxcloud.tools.transfer.S3Endpoint;
+import io.cyxcloud.tools.transfer.TransferLocation;
+import io.cyxcloud.tools.transfer.TransferProgress;
+import io.cyxcloud.tools.transfer.Transfers;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.async.AsyncRequestBody;
+import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /** Copies files to and from a bucket with the CLI. */
@@ -76,9 +97,26 @@ class TransferCommandsIT {
         assertThat(back.resolve("a b/new")).exists();
     }
 
+    @Test
+    void keepsDirectoryMarkers(TestBucketClient objects) {
+        String url = "s3://" + objects.name();
+        List.of("a/", "a/empty/").forEach(key -> objects.put(key, 0));
+        objects.put("a/full/", 5);
+
+        var _ = cli("mv", "-r", url + "/a", url + "/b");
+        var _ = cli("mirror", url + "/b", url + "/c");
+
+        assertThat(objects.keys())
+                .containsExactly("b/", "b/empty/", "b/full/", "c/empty/", "c/full/");
+        assertThat(Commands.output(1, "cp", "-r", url + "/b", directory.toString(), "--data", data))
+                .contains("b/full/ has content");
+        var _ = cli("mv", url + "/b/full/", url + "/b/file");
+        assertThat(cli("cp", "-r", url + "/b", directory.toString())).contains("1 of 1");
+    }
+
     /** The source is the same cluster under a second client, as it could be by mistake. */
     @Test
-    void copiesBetweenEndpointsAndMoves() throws IOException {
+    void copiesBetweenEndpointsAndMoves(TestBucketClient objects) throws IOException {
         var _ = cli("mb", "s3://moves");
         try (S3AsyncClient s3 = cluster.client()) {
             for (int size : new int[] {0, 10, MULTIPART_BYTES}) {
@@ -90,6 +128,10 @@ class TransferCommandsIT {
                                                 .metadata(Map.of("m", "1"))
                                                 .tagging("t=2"),
                                 AsyncRequestBody.fromBytes(TestBucketClient.content("x", size)))
+                        .join();
+                s3.putObjectAnnotation(
+                                put -> put.bucket("moves").key("a/" + size).annotationName("note"),
+                                AsyncRequestBody.fromString("text"))
                         .join();
             }
         }
@@ -135,8 +177,21 @@ class TransferCommandsIT {
         for (int size : new int[] {0, 10, MULTIPART_BYTES}) {
             assertThat(cli("stat", "--json", "s3://moves/c/" + size))
                     .contains("\"text/x\"", "{\"m\":\"1\"}", "{\"t\":\"2\"}");
+            assertThat(
+                            objects.client()
+                                    .getObjectAnnotation(
+                                            get ->
+                                                    get.bucket("moves")
+                                                            .key("c/" + size)
+                                                            .annotationName("note"),
+                                            AsyncResponseTransformer.toBytes())
+                                    .join()
+                                    .asUtf8String())
+                    .isEqualTo("text");
+
             Path back = directory.resolve("moved" + size);
-            var _ = cli("mv", "s3://moves/c/" + size, back.toString());
+            var _ = cli("cp", "s3://moves/c/" + size, back.toString());
+            var _ = cli("rm", "s3://moves/c/" + size);
             assertThat(back).hasBinaryContent(TestBucketClient.content("x", size));
         }
         try (InputStream shared =
@@ -147,6 +202,137 @@ class TransferCommandsIT {
                 .contains("\"objects\":3,\"sizeBytes\":40000010");
         assertThat(Commands.output(1, "rb", "s3://moves", "--data", data)).contains("--force");
         assertThat(cli("rb", "--force", "s3://moves")).contains("3 object versions");
+    }
+
+    @Test
+    void keepsASourceWhoseCopyLacksAnAttribute(TestBucketClient objects) throws IOException {
+        String bucket = objects.name() + "-acl";
+        String source = "s3://" + bucket + "/k";
+        S3AsyncClient s3 = objects.client();
+        s3.createBucket(b -> b.bucket(bucket).objectOwnership("ObjectWriter")).join();
+        s3.putObject(
+                        b ->
+                                b.bucket(bucket)
+                                        .key("k")
+                                        .acl("public-read")
+                                        .cacheControl("no-cache")
+                                        .tagging("t=1")
+                                        .metadata(Map.of("m", "1")),
+                        AsyncRequestBody.fromString("content"))
+                .join();
+        s3.putObjectAnnotation(
+                        b -> b.bucket(bucket).key("k").annotationName("note"),
+                        AsyncRequestBody.fromString("text"))
+                .join();
+        assertThat(Commands.output(1, "mv", source, "s3://" + objects.name(), "--data", data))
+                .contains("its source was kept", "the grants");
+        assertThat(Commands.output(1, "mv", source, directory.toString(), "--data", data))
+                .contains(
+                        "headers, user metadata, tags, grants, annotations cannot be stored in a file");
+
+        List<String> writes = new CopyOnWriteArrayList<>();
+        HttpServer plain = storeWithoutAttributes(writes);
+        try (S3Endpoint from = endpoint(cluster.endpoint());
+                S3Endpoint to =
+                        endpoint(URI.create("http://127.0.0.1:" + plain.getAddress().getPort()));
+                TransferProgress progress =
+                        new TransferProgress(new PrintWriter(new StringWriter()), false, 1, 0)) {
+            Transfers transfers = new Transfers(from, to, new CopySettings(null, true));
+            Moves moves = new Moves(transfers);
+            TransferLocation.Remote object = TransferLocation.remote(source);
+            assertThatThrownBy(() ->
+                            moves.move(
+                                    object,
+                                    TransferLocation.remote("s3://plain/k"),
+                                    from.find(object),
+                                    progress))
+                    .hasMessageContaining("user metadata, tags, grants, annotations");
+            assertThatThrownBy(() ->
+                            transfers.copy(
+                                    object,
+                                    TransferLocation.remote("s3://plain/k"),
+                                    from.find(object),
+                                    progress))
+                    .hasMessageContaining("user metadata, tags, annotations");
+            assertThat(progress.outcome().copied()).isZero();
+        } finally {
+            plain.stop(0);
+        }
+        assertThat(writes)
+                .as("an annotation must not overwrite the object")
+                .containsExactly("content", "content");
+        assertThat(cli("stat", source)).contains("metadata.m");
+    }
+
+    @Test
+    void keepsASourceWhoseAttributesChangeJustBeforeItsDeletion(TestBucketClient objects)
+            throws Exception {
+        S3Request put = S3Request.of("PUT", objects.name(), "k");
+        byte[] content = Tagging.document(Map.of("a", "b")).getBytes(StandardCharsets.UTF_8);
+        var object = TransferLocation.remote("s3://" + objects.name() + "/k");
+        Path file = directory.resolve("k");
+        try (AdminSession root = AdminSession.open(cluster)) {
+            for (S3Request change :
+                    List.of(
+                            put.with("tagging", ""),
+                            put.with("annotation", "").with("annotationName", "n"),
+                            put.withHeaders(Map.of("content-type", "text/x")))) {
+                root.s3().call(put, content);
+                S3Relay.Hook hook =
+                        request -> {
+                            if (request.method().equals("DELETE")) {
+                                root.s3().call(change, content);
+                            }
+                            return request;
+                        };
+                try (var relay = new S3Relay(root.s3(), hook);
+                        S3Endpoint from = endpoint(relay.endpoint());
+                        var progress =
+                                new TransferProgress(
+                                        new PrintWriter(new StringWriter()), false, 1, 0)) {
+                    Moves moves = new Moves(new Transfers(from));
+                    var to = TransferLocation.parse(file + "-first");
+                    assertThatThrownBy(() -> moves.move(object, to, from.find(object), progress))
+                            .hasMessageContaining("not deleted: HTTP 412");
+                }
+            }
+        }
+        var _ = cli("mv", object.toString(), file.toString());
+        assertThat(file).hasBinaryContent(content);
+        assertThat(objects.keys()).isEmpty();
+    }
+
+    private S3Endpoint endpoint(URI url) {
+        return new S3Endpoint(new S3Connection(url, "us-east-1", cluster.credentials(), null));
+    }
+
+    /** Ignores headers and unknown subresources, as many stores do. */
+    private static HttpServer storeWithoutAttributes(List<String> writes) throws IOException {
+        HttpServer server =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext(
+                "/",
+                exchange -> {
+                    try (exchange) {
+                        if (exchange.getRequestMethod().equals("PUT")) {
+                            writes.add(
+                                    new String(
+                                            exchange.getRequestBody().readAllBytes(),
+                                            StandardCharsets.UTF_8));
+                        }
+                        Map.of(
+                                        "ETag",
+                                        "e",
+                                        "Last-Modified",
+                                        "Mon, 04 Mar 2019 05:06:07 GMT",
+                                        "Content-Length",
+                                        "7")
+                                .forEach(exchange.getResponseHeaders()::set);
+                        exchange.sendResponseHeaders(200, -1);
+                    }
+                });
+        server.start();
+        return server;
     }
 
     @Test

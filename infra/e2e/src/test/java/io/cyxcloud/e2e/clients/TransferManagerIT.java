@@ -33,7 +33,7 @@ class TransferManagerIT {
     void roundTripsASourceTree() throws IOException {
         Path sources = Path.of("../..").toAbsolutePath().normalize();
         Path tree = directory.resolve("tree");
-        for (String module : new String[] {"ingest", "s3-gateway"}) {
+        for (String module : new String[] {"ingest", "s3-gateway/api"}) {
             copy(sources.resolve(module).resolve("src"), tree.resolve(module));
         }
         Files.createFile(tree.resolve("empty file + % \u00e4.txt"));

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import com.marcnuri.helm.TemplateCommand;
-import io.cyxcloud.server.config.ConfigKey;
-import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.runtime.config.ConfigKey;
+import io.cyxcloud.runtime.config.CyxConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Renders and lints the chart with Helm, without a Kubernetes cluster. */
 class HelmChartTest {
     private static final Path CHART = Path.of("../dist/deploy", "helm");
-    private static final int ROLES = 6;
+    private static final int ROLES = 7;
 
     private static TemplateCommand release() {
         return new Helm(CHART).template().withName("cyx").withNamespace("storage");
@@ -39,18 +39,20 @@ class HelmChartTest {
         assertThat(manifests.named("StatefulSet"))
                 .containsExactly(
                         "cyx-broker",
-                        "cyx-placement",
-                        "cyx-node-dc1",
-                        "cyx-node-dc2",
-                        "cyx-node-dc3",
-                        "cyx-node-dc4",
+                        "cyx-metadata",
+                        "cyx-disk-dc1",
+                        "cyx-disk-dc2",
+                        "cyx-disk-dc3",
+                        "cyx-disk-dc4",
                         "cyx-repair",
                         "cyx-gateway",
+                        "cyx-worker",
                         "cyx-console");
         assertThat(manifests.named("PodDisruptionBudget")).hasSize(ROLES);
-        assertThat(manifests.variables("cyx-node-dc3"))
-                .containsEntry("CYXCLOUD_NODE_DATACENTER", "dc3")
-                .containsEntry("CYXCLOUD_NODE_HOST", "$(POD).cyx-node.storage.svc.cluster.local")
+        assertThat(manifests.variables("cyx-disk-dc3"))
+                .containsEntry("CYXCLOUD_MACHINE_DATACENTER", "dc3")
+                .containsEntry(
+                        "CYXCLOUD_MACHINE_ADDRESS", "$(POD).cyx-disk.storage.svc.cluster.local")
                 .containsEntry(
                         "CYXCLOUD_KAFKA_BOOTSTRAP_SERVERS",
                         "cyx-broker-1.cyx-broker.storage.svc.cluster.local:9092,"
@@ -106,7 +108,7 @@ class HelmChartTest {
 
     @Test
     void rejectsInvalidValues() {
-        assertThatThrownBy(() -> release().set("node.storage", "much").call())
+        assertThatThrownBy(() -> release().set("disk.storage", "much").call())
                 .hasMessageContaining("storage");
         assertThatThrownBy(() -> release().set("gatewy.replicas", 3).call())
                 .hasMessageContaining("gatewy");
@@ -145,9 +147,10 @@ class HelmChartTest {
                         "pki/ca.crt",
                         "pki/gateway-cyx-gateway-1.crt",
                         "pki/gateway-cyx-gateway-1.key");
-        assertThat(secrets.get("Secret", "cyx-placement").get("data").has("master.key")).isTrue();
+        assertThat(secrets.get("Secret", "cyx-metadata").get("data").has("master.key")).isTrue();
+        assertThat(secrets.get("Secret", "cyx-worker").get("data").has("master.key")).isTrue();
         assertThat(secrets.get("Secret", "cyx-console").get("data").has("master.key")).isTrue();
-        assertThat(secrets.get("Secret", "cyx-node").get("data").has("master.key")).isFalse();
+        assertThat(secrets.get("Secret", "cyx-disk").get("data").has("master.key")).isFalse();
     }
 
     private static String secretOf(JsonNode pod) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.testkit.cluster.CommandProcess;
 import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.TestInstallation;
 import io.cyxcloud.testkit.cluster.TestPorts;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.io.IOException;
@@ -27,7 +28,7 @@ class DevIT {
         try (var dev =
                 new CommandProcess(
                         output,
-                        CommandProcess.SHORT_LIVED,
+                        TestInstallation.SHORT_LIVED,
                         "dev",
                         data,
                         port,
@@ -36,7 +37,7 @@ class DevIT {
             dev.await(() -> dev.output().contains("Ready in"));
             assertThat(dev.output()).contains("http://127.0.0.1:", "secret key", "psql -h");
             Commands.output("mb", "s3://first", data);
-            dev.await(() -> Commands.run(new StringWriter(), "projection", "lag", data) == 0);
+            dev.await(() -> Commands.run(new StringWriter(), "projection", data) == 0);
             assertThat(Commands.output(1, "dev", data)).contains("in use");
             assertThat(postgresPid).exists();
         }
@@ -45,7 +46,8 @@ class DevIT {
         assertThat(Commands.output(1, "ls", data)).contains("no server of this user runs");
         assertThat(Commands.output(1, "dev", data, "--disks=1")).contains("already has 2");
 
-        try (var dev = new CommandProcess(output, CommandProcess.SHORT_LIVED, "dev", data, port)) {
+        try (var dev =
+                new CommandProcess(output, TestInstallation.SHORT_LIVED, "dev", data, port)) {
             dev.await(() -> dev.output().contains("2 disks"));
             assertThat(dev.stop()).as("SIGTERM during startup: %s", dev.output()).isZero();
         }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.e2e.docs.MarkdownPage.CodeBlock;
-import io.cyxcloud.server.config.ConfigKey;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.runtime.config.ConfigKey;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.config.CyxConfig;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -84,7 +84,8 @@ class DocumentationTest {
 
     @Test
     void namedConfigurationKeysExist() {
-        List<String> keys = ConfigKey.of(CyxConfig.class).stream().map(ConfigKey::path).toList();
+        List<String> keys =
+                ConfigKey.publicOf(CyxConfig.class).stream().map(ConfigKey::path).toList();
         String sections =
                 keys.stream()
                         .map(key -> key.substring(0, key.indexOf('.')))
@@ -94,7 +95,7 @@ class DocumentationTest {
                 page.codeSpans()
                         .filter(_ -> !page.file().endsWith("CHANGELOG.md")) // lists former keys
                         .filter(_ -> !page.toString().startsWith("docs/internals/")) // packages
-                        .filter(span -> span.matches(sections + "\\.(?!yaml$)[A-Za-z.]+"))
+                        .filter(span -> span.matches(sections + "\\.(?!yaml$|json$)[A-Za-z.]+"))
                         .filter(span -> !keys.contains(span)));
     }
 

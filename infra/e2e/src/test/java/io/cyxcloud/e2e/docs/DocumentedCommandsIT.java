@@ -59,6 +59,7 @@ class DocumentedCommandsIT {
                                 "--sun-misc-unsafe-memory-access=allow",
                                 "-XX:+UseSerialGC",
                                 "-XX:TieredStopAtLevel=1",
+                                "-XX:MetaspaceSize=256m",
                                 "-Xmx512m",
                                 "-cp",
                                 System.getProperty("java.class.path"),

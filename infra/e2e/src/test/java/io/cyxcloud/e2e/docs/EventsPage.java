@@ -2,6 +2,7 @@ package io.cyxcloud.e2e.docs;
 
 import static java.util.stream.Collectors.joining;
 
+import io.cyxcloud.events.codec.SchemaBundle;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import java.util.Arrays;
@@ -12,7 +13,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.avro.Schema;
-import org.apache.avro.specific.SpecificData;
 
 /** Renders the topic catalogue, and every Avro type that can occur on a topic. */
 final class EventsPage {
@@ -73,7 +73,7 @@ final class EventsPage {
 
     private List<String> row(Topic<?> topic) {
         List<Schema> records =
-                records(topic.valueType()).distinct().map(EventsPage::schema).toList();
+                records(topic.valueType()).distinct().map(SchemaBundle.events()::current).toList();
         records.forEach(this::collect);
         String partitioning =
                 switch (topic.partitioning()) {
@@ -94,15 +94,6 @@ final class EventsPage {
         return type.isSealed()
                 ? Arrays.stream(type.getPermittedSubclasses()).flatMap(EventsPage::records)
                 : Stream.of(type);
-    }
-
-    private static Schema schema(Class<?> type) {
-        try {
-            return SpecificData.get()
-                    .getSchema(Class.forName("io.cyxcloud.events.avro." + type.getSimpleName()));
-        } catch (ClassNotFoundException e) {
-            throw new AssertionError(type + " has no Avro schema", e);
-        }
     }
 
     private void collect(Schema schema) {

@@ -2,15 +2,16 @@ package io.cyxcloud.e2e.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.admin.AdminService;
+import io.cyxcloud.admin.OpenApi;
+import io.cyxcloud.admin.api.AdminCluster;
+import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.cli.CyxCloud;
-import io.cyxcloud.server.admin.AdminService;
-import io.cyxcloud.server.admin.OpenApi;
-import io.cyxcloud.server.admin.api.AdminCluster;
-import io.cyxcloud.server.admin.api.Endpoint;
-import io.cyxcloud.server.config.ConfigKey;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.metrics.Metric;
+import io.cyxcloud.runtime.config.ConfigKey;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.metrics.Metric;
+import io.cyxcloud.s3.policy.core.AdminActions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +69,7 @@ class ReferencePagesTest {
                                 "Settings come from a YAML file (`--config`), environment variables"
                                         + " and `--set KEY=VALUE` flags. A later source overrides an"
                                         + " earlier one, and an unknown key is an error.");
-        group(ConfigKey.of(CyxConfig.class).stream(), key -> key.path().split("\\.", -1)[0])
+        group(ConfigKey.publicOf(CyxConfig.class).stream(), key -> key.path().split("\\.", -1)[0])
                 .forEach((section, keys) ->
                         page.heading(2, section)
                                 .table(
@@ -126,6 +127,11 @@ class ReferencePagesTest {
     }
 
     @Test
+    void attributes() throws IOException {
+        assertCurrent("attributes.md", AttributesPage.render());
+    }
+
+    @Test
     void logPermissions() throws IOException {
         assertCurrent("log-permissions.md", LogPermissionsPage.render());
     }
@@ -134,6 +140,11 @@ class ReferencePagesTest {
     void adminApi() throws IOException {
         List<Endpoint<?, ?>> endpoints =
                 AdminService.of(AdminCluster.local(new ConfigLoader().load())).endpoints();
+        var checkedByJobRoutes =
+                Stream.of("admin:ManageAllJobs", "admin:ListMigrations", "admin:ListReplication");
+        assertThat(Stream.concat(endpoints.stream().map(Endpoint::action), checkedByJobRoutes))
+                .filteredOn(action -> action.startsWith("admin:"))
+                .hasSameElementsAs(AdminActions.ALL);
         Page page =
                 new Page("Admin API routes")
                         .paragraph(

@@ -6,6 +6,7 @@ import io.cyxcloud.e2e.gateway.RequestFuzzer.FuzzedRequest;
 import io.cyxcloud.e2e.support.GatewayMetricsProbe;
 import io.cyxcloud.e2e.support.RawConnection;
 import io.cyxcloud.e2e.support.RawConnection.RawResponse;
+import io.cyxcloud.testkit.Repetitions;
 import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.netty.util.internal.PlatformDependent;
@@ -68,7 +69,7 @@ class FuzzIT {
      */
     @Test
     void survivesFuzzedRequests() throws Exception {
-        int count = Integer.getInteger("fuzz", 3_000);
+        int count = Repetitions.of("fuzz", 1_500, 10_000);
         long seed = Long.getLong("seed", 1);
         s3.createBucket(b -> b.bucket(BUCKET)).join();
         s3.putObject(b -> b.bucket(BUCKET).key("small"), AsyncRequestBody.fromString("small"))

@@ -30,7 +30,6 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * queries it over the network. Their data path uses QUIC.
  */
 @Tag("faults")
-@Tag("concurrent")
 class GatewaysIT {
     private static final int DISK_COUNT = 2;
     private static final int ROUNDS = 60;

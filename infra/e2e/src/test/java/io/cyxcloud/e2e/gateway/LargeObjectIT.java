@@ -46,7 +46,7 @@ class LargeObjectIT {
                         SeparateRoles.start(
                                 directory.resolve("data"),
                                 Layout.ofNodes(6, 3),
-                                "node.capacity=8GiB");
+                                "disk.capacity=8GiB");
                 CommandProcess gateway = gateway(cluster, port, directory);
                 S3AsyncClient s3 = cluster.client(URI.create("http://127.0.0.1:" + port));
                 ExecutorService reader = Executors.newSingleThreadExecutor()) {

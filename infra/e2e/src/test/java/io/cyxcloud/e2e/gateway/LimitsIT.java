@@ -16,8 +16,8 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.protocol.core.UriCodec;
-import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.TestCluster;
@@ -53,7 +53,6 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 /** A real cluster beyond its page sizes: 100,000 buckets and 70 days of usage. */
 @Tag("faults")
 @Tag("long")
-@Tag("concurrent")
 class LimitsIT {
     private static final int BUCKET_COUNT = 100_000;
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);

@@ -2,9 +2,12 @@ package io.cyxcloud.e2e.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.backup.files.NodeFiles;
+import io.cyxcloud.backup.files.OfflineDisks;
+import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.DirectoryBackupStore;
+import io.cyxcloud.backup.format.EncryptedBackupStore;
 import io.cyxcloud.ingest.keys.KeyRing;
-import io.cyxcloud.server.clusterfiles.NodeFiles;
-import io.cyxcloud.server.clusterfiles.OfflineDisks;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -78,19 +81,30 @@ final class DiskSearch {
     }
 
     /**
-     * Searches every backup file that the nodes' disks can yield, which is all that {@code log
-     * recover} reads.
+     * Searches every backup file that the nodes' disks can yield, which is all that {@code recover}
+     * reads.
      */
     Set<Hit> inBackup(Path nodes, KeyRing keys) throws IOException {
         Set<Hit> hits = new HashSet<>();
-        try (OfflineDisks disks = OfflineDisks.open(List.of(nodes), _ -> {});
-                NodeFiles files = NodeFiles.ofDisks(disks, keys)) {
+        try (OfflineDisks disks = OfflineDisks.open(List.of(nodes), _ -> {})) {
+            NodeFiles files = NodeFiles.ofDisks(disks, keys);
             assertThat(files.list("logs/")).isNotEmpty();
             for (String name : files.list("")) {
                 for (byte[] content : files.findAll(name)) {
                     inContainer(content, name, hits);
                 }
             }
+        }
+        return hits;
+    }
+
+    /** Searches the decrypted files of an export. */
+    Set<Hit> inExport(Path root, KeyRing keys) throws IOException {
+        Set<Hit> hits = new HashSet<>();
+        BackupStore export = new EncryptedBackupStore(new DirectoryBackupStore(root), keys);
+        assertThat(export.list("logs/")).isNotEmpty();
+        for (String name : export.list("")) {
+            inContainer(export.find(name).orElseThrow(), name, hits);
         }
         return hits;
     }

@@ -14,8 +14,6 @@ import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.purge.PurgeEvent.StorePurgeRequested;
 import io.cyxcloud.events.purge.PurgeState;
-import io.cyxcloud.events.state.AnnotationRow;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
@@ -26,12 +24,14 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.placement.api.Metadata;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.config.sections.KeySection;
-import io.cyxcloud.server.context.ProcessContext;
-import io.cyxcloud.server.machine.disk.Disk;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.placement.api.row.AnnotationRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.sections.KeySection;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.Seeds;
@@ -73,7 +73,6 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
  * Checks that a completed erasure cannot be undone with all of the cluster's disks and its keys.
  */
 @Tag("faults")
-@Tag("concurrent")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // start() sets the fields
 class ErasedDataIT {
@@ -137,10 +136,9 @@ class ErasedDataIT {
         objects.delete("deleted");
         assertTheSearchFindsEveryCopy();
 
-        cyxcloud("object", "erase", BUCKET, "inline", "--yes");
-        cyxcloud("object", "erase", BUCKET, "packed", "--yes");
-        assertThat(cyxcloud("erasures", "list"))
-                .contains("inline", "2 pending; waiting for the next purge");
+        cyxcloud("object", "purge", BUCKET, "inline", "--yes");
+        cyxcloud("object", "purge", BUCKET, "packed", "--yes");
+        assertThat(cyxcloud("purges")).contains("inline", "2 pending; waiting for the next pass");
         // This disk has a log replica too.
         Disk disk = cluster.disks().get(2);
         AutoCloseable pulled = cluster.pull(disk);
@@ -148,7 +146,7 @@ class ErasedDataIT {
                 new FutureTask<>(() ->
                         cyxcloud(
                                 "object",
-                                "erase",
+                                "purge",
                                 BUCKET,
                                 "multipart",
                                 "--yes",
@@ -164,7 +162,7 @@ class ErasedDataIT {
         assertThat(erasure.get()).contains("no disk holds it any more");
 
         assertThat(search.inFiles(cluster.directory())).isEmpty();
-        assertThat(cyxcloud("erasures", "list")).contains("0 pending");
+        assertThat(cyxcloud("purges")).contains("0 pending");
         neighbours.forEach(
                 key -> assertThat(objects.get(key)).isEqualTo(content(key, PACKED_BYTES)));
         assertThat(context.metadata(config).findAsOf(bucket(), "deleted", beforeDeleteMs).row())
@@ -181,14 +179,14 @@ class ErasedDataIT {
         await().atMost(TIMEOUT).until(() -> cyxcloud("machine", "list").contains("replaced"));
         cluster.awaitHealthy(4);
 
-        cyxcloud("object", "erase", BUCKET, "late", "--yes", "--now");
+        cyxcloud("object", "purge", BUCKET, "late", "--yes", "--now");
         await().atMost(TIMEOUT)
                 .until(() -> purges().waitingFor().contains(old.name() + " was replaced"));
-        assertThat(cyxcloud("erasures", "list")).contains("1 pending");
+        assertThat(cyxcloud("purges")).contains("1 pending");
 
         DirectoryTree.delete(away);
         cyxcloud("machine", "remove", "--lost", "--yes", old.name().toString());
-        cyxcloud("erasures", "wait", "--timeout", "240");
+        cyxcloud("purges", "--wait", "--timeout", "240");
         assertThat(search.inFiles(cluster.directory())).isEmpty();
     }
 
@@ -237,9 +235,10 @@ class ErasedDataIT {
                 "--key-file",
                 keyFile().toString());
         cyxcloud("log", "export", "--to", recovered.resolve("export").toString());
-        cyxcloud("replay", "--into", recovered.resolve("replay").toString());
+        cyxcloud("log", "replay", "--into", recovered.resolve("replay").toString());
 
         assertThat(search.inFiles(recovered)).isEmpty();
+        assertThat(search.inExport(recovered.resolve("export"), keys())).isEmpty();
         List<String> salvaged =
                 DiskSearch.files(recovered.resolve("salvage")).stream()
                         .map(file -> file.getFileName().toString())
@@ -442,11 +441,7 @@ class ErasedDataIT {
     private PurgeState purges() {
         var tail = new EventTail<>(cluster.kafka(), Topics.ERASURES, EventTail.From.BEGINNING);
         PurgeState[] state = {PurgeState.INITIAL};
-        try {
-            tail.drain((at, _, event) -> state[0] = state[0].apply(at.offset(), event));
-        } finally {
-            tail.closeIdle();
-        }
+        tail.drainAndClose((at, _, event) -> state[0] = state[0].apply(at.offset(), event));
         return state[0];
     }
 

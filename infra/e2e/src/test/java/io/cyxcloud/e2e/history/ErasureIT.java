@@ -51,20 +51,20 @@ class ErasureIT {
         Instant then = Instant.now();
         Awaitility.await().until(() -> Instant.now().isAfter(then.plusMillis(5)));
         assertThat(get("large", then)).hasSize(400_000);
-        assertThat(runCommand(1, "erase", "large")).contains("--yes");
+        assertThat(runCommand(1, "purge", "large")).contains("--yes");
         for (String key : new String[] {"small", "large"}) {
-            assertThat(runCommand(0, "erase", key, "--yes", "--by", "privacy desk"))
-                    .contains("erased everything of " + key);
+            assertThat(runCommand(0, "purge", key, "--yes", "--by", "privacy desk"))
+                    .contains("purged everything of " + key);
             assertThatThrownBy(() -> get(key, null)).hasCauseInstanceOf(NoSuchKeyException.class);
             assertThatThrownBy(() -> get(key, then))
                     .hasCauseInstanceOf(NoSuchKeyException.class)
-                    .hasMessageContaining("was erased at");
-            Awaitility.await("the erasure appears in the history")
+                    .hasMessageContaining("was purged at");
+            Awaitility.await("the purge appears in the history")
                     .atMost(EVENT_TIMEOUT)
-                    .until(() -> runCommand(0, "history", key).contains("erased by privacy desk"));
+                    .until(() -> runCommand(0, "history", key).contains("purged by privacy desk"));
         }
         assertThat(get("other", then)).hasSize(10);
-        assertThat(runCommand(1, "erase", "small", "--yes")).contains("NO_SUCH_KEY");
+        assertThat(runCommand(1, "purge", "small", "--yes")).contains("NO_SUCH_KEY");
         Awaitility.await("two versions of 14 shards are deleted")
                 .atMost(DELETION_TIMEOUT)
                 .until(() -> deletedShards("large") >= 28);
@@ -81,12 +81,12 @@ class ErasureIT {
                                 .destinationKey("copy"))
                 .join();
 
-        assertThat(runCommand(0, "erase", "source", "--yes"))
+        assertThat(runCommand(0, "purge", "source", "--yes"))
                 .contains("a copy of %s/source exists: %s/copy".formatted(bucket, bucket))
                 .doesNotContain("no disk holds");
         assertThat(get("copy", null)).isEqualTo(content);
 
-        assertThat(runCommand(0, "erase", "copy", "--yes")).doesNotContain("a copy of");
+        assertThat(runCommand(0, "purge", "copy", "--yes")).doesNotContain("a copy of");
         Awaitility.await("the shared shards are deleted")
                 .atMost(DELETION_TIMEOUT)
                 .until(() -> deletedShards("copy") >= 14);

@@ -39,7 +39,7 @@ class ObjectHistoryIT {
         objects.put(key, 100);
         assertThat(show(key)).contains("100 bytes", "in the log");
         objects.put(key, 3_000_000);
-        Awaitility.await("all 14 nodes have acknowledged")
+        Awaitility.await("all 14 disks have acknowledged")
                 .atMost(STORE_TIMEOUT)
                 .until(() -> show(key).contains(" 14 of 14 shards") && !show(key).contains("?"));
         assertThat(show(key)).containsPattern(" 0:m1-d\\d+ .* 13:m1-d\\d+\n");

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.LogPosition;
-import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.testkit.cluster.SharedCluster;
@@ -45,30 +44,30 @@ class PointInTimeReadIT {
     void servesPointInTimeReads() {
         byte[] small = content(5_000);
         byte[] large = content(300_000);
-        objects.put("past/small", small);
-        objects.put("past/large", large);
+        objects.put("asof/small", small);
+        objects.put("asof/large", large);
         Instant then = Instant.now();
         Awaitility.await().until(() -> Instant.now().isAfter(then.plusMillis(5)));
-        objects.put("past/small", content(6_000));
-        s3.deleteObject(b -> b.bucket(bucket).key("past/large")).join();
-        objects.put("past/later", content(10));
-        assertThat(getAsOf("past/small", then.toString())).isEqualTo(small);
-        assertThat(getAsOf("past/large", "" + then.toEpochMilli())).isEqualTo(large);
-        assertThat(objects.get("past/small")).hasSize(6_000);
-        assertThat(objects.keys("past/")).containsExactly("past/later", "past/small");
+        objects.put("asof/small", content(6_000));
+        s3.deleteObject(b -> b.bucket(bucket).key("asof/large")).join();
+        objects.put("asof/later", content(10));
+        assertThat(getAsOf("asof/small", then.toString())).isEqualTo(small);
+        assertThat(getAsOf("asof/large", "" + then.toEpochMilli())).isEqualTo(large);
+        assertThat(objects.get("asof/small")).hasSize(6_000);
+        assertThat(objects.keys("asof/")).containsExactly("asof/later", "asof/small");
         assertThat(
                         s3
                                 .listObjectsV2(b ->
                                         b.bucket(bucket)
-                                                .prefix("past/")
+                                                .prefix("asof/")
                                                 .overrideConfiguration(asOf(then.toString())))
                                 .join()
                                 .contents()
                                 .stream()
                                 .map(S3Object::key))
-                .containsExactly("past/large", "past/small");
-        LogPosition commit = commitOf("past/large");
-        assertThat(getAsOf("past/large", commit.partition() + "@" + commit.offset()))
+                .containsExactly("asof/large", "asof/small");
+        LogPosition commit = commitOf("asof/large");
+        assertThat(getAsOf("asof/large", commit.partition() + "@" + commit.offset()))
                 .isEqualTo(large);
         for (String time :
                 List.of(
@@ -77,7 +76,7 @@ class PointInTimeReadIT {
                         "2120-01-01T00:00:00Z",
                         commit.partition() + "@1000000000",
                         "1000000@0")) {
-            assertThatThrownBy(() -> getAsOf("past/small", time))
+            assertThatThrownBy(() -> getAsOf("asof/small", time))
                     .as(time)
                     .hasCauseInstanceOf(S3Exception.class)
                     .cause()
@@ -86,20 +85,17 @@ class PointInTimeReadIT {
         }
     }
 
-    /** Returns the log position of a key's last commit. */
+    /** Returns the log position of the last commit of a key that no other test uses. */
     private LogPosition commitOf(String key) {
         LogPosition[] at = {null};
-        EventTail<ObjectCommand> tail =
-                new EventTail<>(cluster.kafka(), Topics.OBJECT_COMMANDS, EventTail.From.BEGINNING);
-        try {
-            tail.drain((position, _, command) -> {
-                if (command instanceof CommitObject commit && commit.key().equals(key)) {
-                    at[0] = position;
-                }
-            });
-        } finally {
-            tail.closeIdle();
-        }
+        EventTail.readAll(
+                cluster.kafka(),
+                Topics.OBJECT_COMMANDS,
+                (position, _, command) -> {
+                    if (command instanceof CommitObject commit && commit.key().equals(key)) {
+                        at[0] = position;
+                    }
+                });
         return Optional.ofNullable(at[0]).orElseThrow();
     }
 

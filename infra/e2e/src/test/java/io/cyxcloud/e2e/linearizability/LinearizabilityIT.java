@@ -64,7 +64,7 @@ class LinearizabilityIT {
                         SeparateRoles.start(
                                 directory.resolve("data"),
                                 new Layout(3, INSTANCES, 2, 1, 1, true),
-                                "placement.sessionTimeout=3s");
+                                "metadata.sessionTimeout=3s");
                 PlacementGroup group = new PlacementGroup(cluster, RECOVERY_MAX)) {
             List<S3AsyncClient> gateways =
                     cluster.names(RoleKind.GATEWAY).stream()
@@ -108,10 +108,10 @@ class LinearizabilityIT {
         long endNs = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos();
         waitSeconds(3);
         for (int round = 0; ; round++) {
-            String killed = faults.anyOf(RoleKind.PLACEMENT);
+            String killed = faults.anyOf(RoleKind.METADATA);
             killInstance(faults, killed);
             // The other instances own all partitions until the restarted one has warmed up.
-            String owner = faults.anyOtherThan(killed, RoleKind.PLACEMENT);
+            String owner = faults.anyOtherThan(killed, RoleKind.METADATA);
             pauseInstance(faults, owner, pauseSeconds(round, random));
             if (round % 2 == 0) {
                 freezeCoordinator(faults, group);
@@ -174,8 +174,8 @@ class LinearizabilityIT {
      * only after the group has recovered without it.
      */
     private void freezeCoordinator(ProcessFaults faults, PlacementGroup group) throws Exception {
-        String joining = faults.anyOf(RoleKind.PLACEMENT);
-        String late = faults.anyOtherThan(joining, RoleKind.PLACEMENT);
+        String joining = faults.anyOf(RoleKind.METADATA);
+        String late = faults.anyOtherThan(joining, RoleKind.METADATA);
         group.awaitStable(INSTANCES);
         faults.pause(joining);
         group.awaitStable(INSTANCES - 1);

@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.cyxcloud.backup.archive.ArchiveExpiry;
+import io.cyxcloud.backup.archive.ArchiveReaders;
+import io.cyxcloud.backup.archive.ArchiveWriter;
+import io.cyxcloud.backup.archive.FileArchive;
+import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.DirectoryBackupStore;
 import io.cyxcloud.billing.usage.UsageLog;
 import io.cyxcloud.billing.usage.UsageStatements;
 import io.cyxcloud.billing.usage.core.ClosedDays;
@@ -28,12 +34,13 @@ import io.cyxcloud.events.log.SkippedOffsets;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.notification.EventType;
 import io.cyxcloud.events.notification.ObjectNotification;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectContent;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.usage.AccountKind;
@@ -46,22 +53,19 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataResponse;
 import io.cyxcloud.placement.client.routing.RemoteArchive;
 import io.cyxcloud.placement.query.ArchiveEndpoint;
 import io.cyxcloud.placement.query.QueryServer;
-import io.cyxcloud.server.archive.ArchiveExpiry;
-import io.cyxcloud.server.archive.ArchiveReaders;
-import io.cyxcloud.server.archive.ArchiveWriter;
-import io.cyxcloud.server.archive.FileArchive;
-import io.cyxcloud.server.backup.BackupStore;
-import io.cyxcloud.server.backup.DirectoryBackupStore;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.testkit.TestAuthority;
 import io.cyxcloud.testkit.cluster.TestBroker;
 import io.cyxcloud.testkit.cluster.TestPorts;
@@ -268,11 +272,11 @@ class ArchiveIT {
         var endpoint = new QueryEndpoint("127.0.0.1", TestPorts.next());
         var down = new QueryEndpoint("127.0.0.1", 1);
         TlsFiles projection = authority.issue("projection", "p");
-        TlsFiles node = authority.issue("node", "n");
+        TlsFiles node = authority.issue("disk", "n");
         Query query = new Query(Topics.OBJECT_EVENTS, 0, 10_001, Long.MAX_VALUE, 0, end);
         try (var server =
                         new QueryServer(
-                                endpoint, authority.issue("placement", "m"), new NoMetadata());
+                                endpoint, authority.issue("metadata", "m"), new NoMetadata());
                 var allowed = new RemoteArchive(List.of(down, endpoint), () -> projection);
                 var denied = new RemoteArchive(List.of(endpoint), () -> node)) {
             server.serve(new ArchiveEndpoint(new FileArchive(store()), ArchiveReaders::mayRead));
@@ -299,9 +303,9 @@ class ArchiveIT {
                 assertThat(values).hasSize(COMMIT_COUNT).noneMatch(value -> value.contains(SECRET));
             }
             assertThatThrownBy(() -> denied.baseline(Topics.OBJECT_EVENTS, 0))
-                    .hasMessageContaining("the role node may not read");
+                    .hasMessageContaining("the role disk may not read");
             assertThatThrownBy(() -> denied.find(query))
-                    .hasMessageContaining("the role node may not read");
+                    .hasMessageContaining("the role disk may not read");
         }
     }
 
@@ -378,7 +382,7 @@ class ArchiveIT {
 
         append(Topics.LOG_INTEGRITY, 1, _ -> new ReconcileStarted(1, 0));
         assertThatThrownBy(() -> eager.archive(Map.of(second, 10L)))
-                .hasMessageContaining("reconcile");
+                .hasMessageContaining("cyxcloud recover");
         append(Topics.LOG_INTEGRITY, 1, _ -> new ReconcileFinished(1, 0));
 
         assertThat(eager.archive(Map.of(second, 7L))).containsEntry(second, 7L);
@@ -479,17 +483,18 @@ class ArchiveIT {
         Map<String, String> pairs = Map.of("name", SECRET);
         var version =
                 new ObjectVersion(
-                        new VersionId(id),
-                        1,
-                        "etag",
-                        1,
-                        "STANDARD",
-                        pairs,
-                        pairs,
-                        pairs,
-                        new Inline(key, secret, 1));
+                        new ObjectIdentity(new VersionId(id), 1),
+                        ObjectContent.withoutParts("etag", pairs, new Inline(key, secret, 1)),
+                        ObjectAttributes.DEFAULT.withMetadata(pairs, pairs));
         return new ObjectCommitted(
-                new CommandId(id), BUCKET, "key-" + number, version.withTags(pairs), null);
+                new CommandId(id),
+                BUCKET,
+                "key-" + number,
+                version.withAttributes(old -> old.withTags(pairs)),
+                null,
+                0,
+                true,
+                RequestOrigin.UNKNOWN);
     }
 
     private static ObjectNotification notification(int number) {

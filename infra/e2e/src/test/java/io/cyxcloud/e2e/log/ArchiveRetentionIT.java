@@ -13,7 +13,7 @@ import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.events.value.SystemBucket;
-import io.cyxcloud.server.context.LogHistory;
+import io.cyxcloud.runtime.context.LogHistory;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.MachineCluster;
@@ -40,7 +40,7 @@ class ArchiveRetentionIT {
                                 data, 2, "log.checkpoints=true", "log.archiveRetention=4s");
                 TestBucketClient objects = new TestBucketClient(cluster, "kept");
                 LogHistory history =
-                        new LogHistory(cluster.configuration(PeerRole.PLACEMENT).load())) {
+                        new LogHistory(cluster.configuration(PeerRole.METADATA).load())) {
             objects.createBucket();
             for (int round = 1; round <= 2; round++) {
                 for (int i = 0; i < OBJECT_COUNT; i++) {

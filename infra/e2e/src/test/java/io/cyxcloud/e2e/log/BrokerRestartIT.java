@@ -13,7 +13,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
-import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.shardstore.kafka.EventLogHeartbeats;
 import io.cyxcloud.testkit.cluster.TestBroker;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Kills, stops and restarts the embedded broker, which runs as a child process. */
 @Tag("faults")
 @Tag("long")
-@Tag("concurrent")
 class BrokerRestartIT {
     @TempDir private static Path directory;
 

@@ -5,6 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.cyxcloud.backup.checkpoint.CheckpointContext;
+import io.cyxcloud.backup.checkpoint.CheckpointLeader;
+import io.cyxcloud.backup.checkpoint.CheckpointLoop;
+import io.cyxcloud.backup.files.ClusterFiles;
+import io.cyxcloud.backup.format.CausalEndOffsets;
+import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.format.LogExport;
+import io.cyxcloud.backup.format.LogIdentity;
+import io.cyxcloud.backup.format.Offsets;
+import io.cyxcloud.backup.format.core.BackupFile;
+import io.cyxcloud.backup.format.core.CheckpointManifest;
+import io.cyxcloud.backup.format.core.StoreImage;
+import io.cyxcloud.backup.restore.RestorePlan;
+import io.cyxcloud.backup.restore.RestorePlanner;
 import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.EventTail;
@@ -20,23 +34,10 @@ import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.server.PlacementService;
 import io.cyxcloud.placement.store.LiveRows;
-import io.cyxcloud.server.backup.CausalEndOffsets;
-import io.cyxcloud.server.backup.LogBackup;
-import io.cyxcloud.server.backup.LogExport;
-import io.cyxcloud.server.backup.LogIdentity;
-import io.cyxcloud.server.backup.ManifestChain;
-import io.cyxcloud.server.backup.Offsets;
-import io.cyxcloud.server.backup.core.BackupFile;
-import io.cyxcloud.server.backup.core.CheckpointManifest;
-import io.cyxcloud.server.backup.core.StoreImage;
-import io.cyxcloud.server.checkpoint.CheckpointContext;
-import io.cyxcloud.server.checkpoint.CheckpointLeader;
-import io.cyxcloud.server.checkpoint.CheckpointLoop;
-import io.cyxcloud.server.clusterfiles.ClusterFiles;
-import io.cyxcloud.server.config.ByteSize;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.config.LogConfig;
-import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.runtime.config.ByteSize;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.LogConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.MachineCluster;
@@ -66,7 +67,6 @@ import org.junit.jupiter.api.io.TempDir;
  * wakes up a former leader. The retention is zero, so that only checkpoints limit the truncation.
  */
 @Tag("faults")
-@Tag("concurrent")
 @SuppressWarnings("NullAway.Init") // the test sets the fields
 class CheckpointIT {
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
@@ -91,7 +91,7 @@ class CheckpointIT {
         try (MachineCluster cluster = MachineCluster.start(data(), 2);
                 TestBucketClient bucket = new TestBucketClient(cluster, "checkpoints");
                 Admin admin = Admin.create(cluster.kafka().with(Map.of()))) {
-            CyxConfig config = cluster.configuration(PeerRole.PLACEMENT).load();
+            CyxConfig config = cluster.configuration(PeerRole.METADATA).load();
             try (ProcessContext process = ProcessContext.connect(config, true, _ -> {});
                     ClusterFiles files =
                             ClusterFiles.open(config, process, process.metadata(config))) {
@@ -102,8 +102,7 @@ class CheckpointIT {
                                 NEVER,
                                 Duration.ZERO,
                                 ByteSize.parse("4GiB"),
-                                Duration.ZERO,
-                                NEVER);
+                                Duration.ZERO);
                 objects = bucket;
                 context =
                         new CheckpointContext(
@@ -193,7 +192,7 @@ class CheckpointIT {
         String name = "logs/" + backup.id() + "/" + file;
         await().atMost(WAIT_MAX)
                 .ignoreExceptions()
-                .until(() -> context.files().isPurged(List.of(name)));
+                .until(() -> context.files().nodeFiles().find(name).isEmpty());
         try (CheckpointLeader leader = leader(_ -> {})) {
             leader.checkpoint();
         }
@@ -296,10 +295,10 @@ class CheckpointIT {
      * and that the log has everything after it.
      */
     private void assertRecoverable() throws Exception {
-        long after = 0;
+
         for (String name : backup.checkpoints().stream().limit(1).toList()) {
             CheckpointManifest checkpoint = backup.checkpoint(name);
-            after = checkpoint.step();
+
             for (BackupFile file : checkpoint.files()) {
                 assertThat(backup.content(file)).isNotEmpty();
             }
@@ -308,9 +307,10 @@ class CheckpointIT {
                     .forEach((p, start) ->
                             assertThat(needed.get(p)).as("%s", p).isGreaterThanOrEqualTo(start));
         }
-        ManifestChain steps = backup.steps();
-        if (steps.last().isPresent()) {
-            steps.scan(after, steps.lastConsistent(), (_, _) -> {});
+        if (backup.steps().last().isPresent()) {
+            RestorePlan plan = RestorePlanner.plan(backup, _ -> {});
+            assertThat(plan.loss()).isNull();
+            assertThat(plan.warnings()).isEmpty();
         } else {
             assertThat(logStart(Topics.OBJECT_COMMANDS)).isZero();
         }
@@ -351,10 +351,11 @@ class CheckpointIT {
 
     private void assertReplayMatchesLiveState(String name) throws IOException {
         Path digests = directory.resolve(name + ".json");
-        String live = command("state", "digest", "--json");
+        String live = command("log", "digest", "--json");
         Files.writeString(digests, live.substring(live.indexOf('[')));
         assertThat(
                         command(
+                                "log",
                                 "replay",
                                 "--to",
                                 digests.toString(),

@@ -111,7 +111,7 @@ final class ExternalKafka implements AutoCloseable {
     /** Returns the CyxCloud settings with which a user connects, as KEY=VALUE pairs. */
     String[] settings(String user) {
         return new String[] {
-            "placement.sessionTimeout=6s",
+            "metadata.sessionTimeout=6s",
             "kafka.bootstrapServers=127.0.0.1:" + port,
             "kafka.replicationFactor=1",
             "kafka.waitMax=2m",

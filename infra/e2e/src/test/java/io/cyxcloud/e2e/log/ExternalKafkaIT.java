@@ -64,7 +64,13 @@ class ExternalKafkaIT {
                     .contains("uses SASL_PLAINTEXT");
             String export = directory.resolve("export").toString();
             planned.run(0, "log", "export", "--to", export);
-            imported.runWithoutCluster("log", "import", "--from", export);
+            imported.runWithoutCluster(
+                    "recover",
+                    "--yes",
+                    "--accept-loss",
+                    "--key-file=" + planned.keyFile(),
+                    "--from",
+                    export);
             // The log was truncated, and no metadata instance runs that could serve its archive.
             assertThat(
                             imported.runWithoutCluster(

@@ -4,19 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.admin.quarantine.QuarantineLog;
+import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.restore.LogRestore;
+import io.cyxcloud.backup.restore.RestorePlan;
+import io.cyxcloud.backup.restore.RestorePlanner;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.runtime.KafkaEmittedOffsets;
-import io.cyxcloud.server.backup.DirectoryBackupStore;
-import io.cyxcloud.server.broker.RetentionBackstop;
-import io.cyxcloud.server.quarantine.QuarantineLog;
+import io.cyxcloud.runtime.log.RetentionBackstop;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.TestBroker;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.tools.restore.LogRestore;
+import io.cyxcloud.tools.archive.ArchiveLocation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +46,6 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 /** A real cluster survives foreign records on every topic and a wrong clock, across a restart. */
 @Tag("faults")
 @Tag("long")
-@Tag("concurrent")
 class ForeignRecordsAndClockIT {
     private static final String BUCKET = "survivor";
     private static final int SIZE = 100_000;
@@ -88,13 +91,12 @@ class ForeignRecordsAndClockIT {
             assertThat(objects.get("after")).isEqualTo(TestBucketClient.content("after", SIZE));
             assertThat(cli(1, "status"))
                     .contains(foreign.size() + " foreign records", "30 days ahead of log time");
-            assertThat(cli(0, "quarantine", "show", foreign.get(2)))
-                    .contains("hello", "cyx-event-id");
+            assertThat(cli(0, "quarantine", foreign.get(2))).contains("hello", "cyx-event-id");
             otherReadersSkipForeignRecords(cluster);
 
-            assertThat(cli(0, "quarantine", "ack"))
+            assertThat(cli(0, "quarantine", "--ack"))
                     .contains(foreign.size() + " quarantined records");
-            assertThat(cli(0, "clock", "confirm")).startsWith("Confirmed");
+            assertThat(cli(0, "log", "confirm-clock")).startsWith("Confirmed");
             awaitHealthy();
             assertThat(quarantined()).isEmpty();
 
@@ -148,9 +150,10 @@ class ForeignRecordsAndClockIT {
         assertThat(cli(0, "log", "export", "--to", export)).contains("step 1");
         try (TestBroker other =
                 TestBroker.start(Files.createDirectory(directory.resolve("other")))) {
-            var _ =
-                    new LogRestore(other.kafka(), _ -> {})
-                            .run(new DirectoryBackupStore(Path.of(export)));
+            BackupStore files =
+                    ArchiveLocation.open(export, cluster.configuration(PeerRole.OPERATOR).load());
+            RestorePlan plan = RestorePlanner.choose(files, null, _ -> {});
+            new LogRestore(other.kafka(), _ -> {}).run(plan, plan::readRecords, List.of(files));
             KafkaAccess imported = other.access();
             assertThat(new KafkaEmittedOffsets(() -> imported).clusterMap().nodes()).hasSize(2);
         }
@@ -159,10 +162,11 @@ class ForeignRecordsAndClockIT {
     private void replayMatches() throws IOException {
         Path digests =
                 Files.writeString(
-                        directory.resolve("digests.json"), cli(0, "state", "digest", "--json"));
+                        directory.resolve("digests.json"), cli(0, "log", "digest", "--json"));
         var _ =
                 cli(
                         0,
+                        "log",
                         "replay",
                         "--to",
                         digests.toString(),
@@ -173,7 +177,7 @@ class ForeignRecordsAndClockIT {
         String into = directory.resolve("replayed-now").toString();
         long rows = 0;
         String now = Instant.now().toString();
-        String output = cli(0, "replay", "--to", now, "--json", "--into", into);
+        String output = cli(0, "log", "replay", "--to", now, "--json", "--into", into);
         // Progress lines precede the JSON array.
         for (JsonNode digest : Json.MAPPER.readTree(output.substring(output.indexOf('[')))) {
             rows += objectRows(digest);
@@ -222,7 +226,7 @@ class ForeignRecordsAndClockIT {
     }
 
     private List<String> quarantined() {
-        return cli(0, "quarantine", "list")
+        return cli(0, "quarantine")
                 .lines()
                 .filter(line -> line.startsWith("cyx."))
                 .map(line -> line.substring(0, line.indexOf(' ')))

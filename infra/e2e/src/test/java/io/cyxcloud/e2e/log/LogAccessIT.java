@@ -7,10 +7,10 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.server.access.LogPermissions;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.pki.CertificateAuthority;
+import io.cyxcloud.runtime.access.LogPermissions;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.runtime.pki.CertificateAuthority;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
@@ -57,7 +57,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tries every role against every topic of a real broker, and clients that have no role. */
 @Tag("faults")
-@Tag("concurrent")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 class LogAccessIT {
@@ -123,7 +122,7 @@ class LogAccessIT {
 
     @Test
     void aNodeCannotUseOtherGroupsTransactionsOrSettings() throws Exception {
-        KafkaAccess node = access(issue(PeerRole.NODE, "n1"));
+        KafkaAccess node = access(issue(PeerRole.DISK, "n1"));
         assertThat(isAllowed(() -> commit(node, "cyx-node-n1"))).isTrue();
         for (String group : List.of("cyx-node-n10", "cyx-node-n2", "cyx-placement", "other")) {
             assertThat(isAllowed(() -> commit(node, group))).as(group).isFalse();
@@ -172,7 +171,7 @@ class LogAccessIT {
 
     @Test
     void revocationEndsAConnectionAndANewCertificateRestoresIt() throws Exception {
-        PeerIdentity node = new PeerIdentity(PeerRole.NODE, "revoked");
+        PeerIdentity node = new PeerIdentity(PeerRole.DISK, "revoked");
         TlsFiles issued = authority.issue(node, List.of());
         // A copy of the CA without the revocation list, so that only the broker knows of it.
         Path ca = Files.copy(ca(), directory.resolve("ca.crt"));
@@ -189,7 +188,7 @@ class LogAccessIT {
     @Test
     void aDeniedCommandNamesTheCause() throws Exception {
         String[] events =
-                command(issue(PeerRole.NODE, "curious"), "events", "--topic", "object-commands");
+                command(issue(PeerRole.DISK, "curious"), "events", "--topic", "object-commands");
         assertThat(Commands.output(1, events))
                 .contains(Topics.OBJECT_COMMANDS.name(), "role operator");
         await().atMost(TIMEOUT)

@@ -107,16 +107,14 @@ class LogBytesPerPutIT {
 
     private <T, E extends T> List<E> read(Topic<T> topic, Class<E> type) {
         List<E> found = new ArrayList<>();
-        EventTail<T> tail = new EventTail<>(log, topic, EventTail.From.BEGINNING);
-        try {
-            tail.drain((_, _, event) -> {
-                if (type.isInstance(event)) {
-                    found.add(type.cast(event));
-                }
-            });
-        } finally {
-            tail.closeIdle();
-        }
+        EventTail.readAll(
+                log,
+                topic,
+                (_, _, event) -> {
+                    if (type.isInstance(event)) {
+                        found.add(type.cast(event));
+                    }
+                });
         return found;
     }
 

@@ -3,16 +3,15 @@ package io.cyxcloud.e2e.log;
 import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.server.broker.recovery.ReplicaFiles;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.machine.core.DiskName;
-import io.cyxcloud.server.machine.core.MachineIdentity;
-import io.cyxcloud.server.machine.core.Roster;
-import io.cyxcloud.server.machine.disk.DiskSet;
-import io.cyxcloud.server.machine.disk.RosterStore;
-import io.cyxcloud.server.machine.disk.RunDirectory;
-import io.cyxcloud.server.machine.log.ForcedQuorum;
-import io.cyxcloud.server.machine.log.LogReplicas;
+import io.cyxcloud.kafka.recovery.ReplicaFiles;
+import io.cyxcloud.machine.core.DiskName;
+import io.cyxcloud.machine.core.MachineIdentity;
+import io.cyxcloud.machine.core.Roster;
+import io.cyxcloud.machine.disk.DiskSet;
+import io.cyxcloud.machine.disk.RosterStore;
+import io.cyxcloud.machine.disk.RunDirectory;
+import io.cyxcloud.machine.log.ForcedQuorum;
+import io.cyxcloud.machine.log.LogReplicas;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -59,12 +58,7 @@ record LogMachine(DiskSet disks, RosterStore roster, LogReplicas log) implements
                 disks,
                 roster,
                 LogReplicas.start(
-                        new ConfigLoader().load(),
-                        tls,
-                        disks,
-                        roster,
-                        "127.0.0.1",
-                        disk -> files(shared.get(), disk)));
+                        tls, disks, roster, "127.0.0.1", disk -> files(shared.get(), disk)));
     }
 
     private static ReplicaFiles files(Roster roster, DiskName disk) {

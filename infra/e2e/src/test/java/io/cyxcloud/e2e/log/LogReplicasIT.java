@@ -5,26 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.cyxcloud.admin.status.LogRedundancyReader;
+import io.cyxcloud.admin.status.core.LogRedundancy;
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.server.broker.BrokerDirectory;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.broker.CommitMarks;
-import io.cyxcloud.server.broker.recovery.ReplicaFiles;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.machine.core.DiskState;
-import io.cyxcloud.server.machine.core.MachineEntry;
-import io.cyxcloud.server.machine.core.MachineState;
-import io.cyxcloud.server.machine.core.PortBlock;
-import io.cyxcloud.server.machine.core.Roster;
-import io.cyxcloud.server.machine.disk.Disk;
-import io.cyxcloud.server.machine.log.ForcedQuorum;
-import io.cyxcloud.server.machine.log.LogReplicas;
-import io.cyxcloud.server.machine.peer.StableNames;
-import io.cyxcloud.server.pki.CertificateAuthority;
-import io.cyxcloud.server.process.DirectoryTree;
-import io.cyxcloud.server.status.LogRedundancyReader;
-import io.cyxcloud.server.status.core.LogRedundancy;
+import io.cyxcloud.kafka.broker.BrokerDirectory;
+import io.cyxcloud.kafka.broker.CommitMarks;
+import io.cyxcloud.kafka.recovery.ReplicaFiles;
+import io.cyxcloud.machine.core.DiskState;
+import io.cyxcloud.machine.core.MachineEntry;
+import io.cyxcloud.machine.core.MachineState;
+import io.cyxcloud.machine.core.PortBlock;
+import io.cyxcloud.machine.core.Roster;
+import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.machine.log.ForcedQuorum;
+import io.cyxcloud.machine.log.LogReplicas;
+import io.cyxcloud.machine.peer.StableNames;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.runtime.pki.CertificateAuthority;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.TestPorts;
@@ -205,8 +205,7 @@ class LogReplicasIT {
         return new ConfigLoader()
                 .set("kafka.bootstrapServers", LogReplicas.bootstrapServers(roster.get()), "test")
                 .set("kafka.replicationFactor", "1", "test")
-                .set("kafka.objectPartitions", "1", "test")
-                .set("kafka.chunkPartitions", "1", "test")
+                .set("kafka.partitions", "1", "test")
                 .tls(tls(PeerRole.OPERATOR), "test")
                 .load()
                 .kafka();

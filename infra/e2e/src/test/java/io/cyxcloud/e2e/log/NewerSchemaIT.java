@@ -16,7 +16,7 @@ import io.cyxcloud.events.topic.SchemaAdded;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.testkit.cluster.SharedBroker;
 import io.cyxcloud.testkit.cluster.TestBroker;
 import java.io.ByteArrayOutputStream;
@@ -57,8 +57,7 @@ class NewerSchemaIT {
     @Test
     void recordsOfNewerSchemasAreReadableButNotFolded() throws Exception {
         SchemaBundle bundle = SchemaBundle.load();
-        AvroCodec<ChunkEvent> codec =
-                new AvroCodec<>(ChunkEvent.class, "io.cyxcloud.events.avro", bundle);
+        AvroCodec<ChunkEvent> codec = new AvroCodec<>(ChunkEvent.class, bundle);
         LoggedSchemas schemas = new LoggedSchemas(kafka);
         assertPublishesOnlyWithinTheLimit(schemas, bundle);
         assertThat(new LoggedSchemas(kafka).publish(bundle)).as("again").isZero();

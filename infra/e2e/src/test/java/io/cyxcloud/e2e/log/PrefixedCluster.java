@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.CommandProcess;
 import io.cyxcloud.testkit.cluster.SeparateRoles;
@@ -62,6 +62,10 @@ final class PrefixedCluster implements AutoCloseable {
                         directory.resolve("data"),
                         new Layout(isExternal ? 0 : 1, 1, 1, 1, 1, true),
                         all);
+    }
+
+    void startWorker() throws Exception {
+        roles().start("worker");
     }
 
     Path keyFile() {

@@ -10,7 +10,7 @@ import io.cyxcloud.events.object.ObjectEvent.OfKey;
 import io.cyxcloud.events.topic.SchemaAdded;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
@@ -178,12 +178,7 @@ class RequestOriginIT {
 
     private <T> List<T> read(Topic<T> topic) {
         List<T> found = new ArrayList<>();
-        EventTail<T> tail = new EventTail<>(log, topic, EventTail.From.BEGINNING);
-        try {
-            tail.drain((_, _, event) -> found.add(event));
-        } finally {
-            tail.closeIdle();
-        }
+        EventTail.readAll(log, topic, (_, _, event) -> found.add(event));
         return found;
     }
 }

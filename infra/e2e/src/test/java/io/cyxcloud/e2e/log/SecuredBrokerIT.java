@@ -9,11 +9,11 @@ import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.kafka.broker.BrokerServer;
 import io.cyxcloud.placement.endoffsets.KafkaEndOffsets;
-import io.cyxcloud.placement.query.LocalLeaders;
-import io.cyxcloud.server.broker.BrokerServer;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.pki.CertificateAuthority;
+import io.cyxcloud.placement.query.LocalBrokers;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.pki.CertificateAuthority;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.TestPorts;
@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests against an external Kafka broker that requires TLS and a password. */
 @Tag("faults")
-@Tag("concurrent")
 class SecuredBrokerIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String LOGIN =
@@ -67,7 +66,7 @@ class SecuredBrokerIT {
         Process broker = start(kafka, tls);
         try (Admin admin = Admin.create(kafka.with(Map.of()));
                 EventLog log = new EventLog(kafka, "it", limits);
-                KafkaEndOffsets ends = new KafkaEndOffsets(kafka, LocalLeaders.NONE)) {
+                KafkaEndOffsets ends = new KafkaEndOffsets(kafka, LocalBrokers.NONE)) {
             admin.createTopics(List.of(new NewTopic(topic.name(), 1, (short) 1))).all().get();
             await().atMost(TIMEOUT)
                     .ignoreExceptions()

@@ -9,8 +9,8 @@ import io.cyxcloud.events.json.Json;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyFile;
 import io.cyxcloud.ingest.keys.KeySet;
-import io.cyxcloud.server.broker.RequiredTopic;
-import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.log.RequiredTopic;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.nio.file.Path;
@@ -44,6 +44,7 @@ class TopicPrefixIT {
             throws Exception {
         try (PrefixedCluster cluster = new PrefixedCluster(directory, PREFIX)) {
             cluster.start();
+            cluster.startWorker();
             cluster.run(0, "user", "create", "alice");
             String created = cluster.run(0, "user", "key", "create", "alice", "--json");
             JsonNode key =

@@ -75,7 +75,7 @@ final class AuditScenario {
         append(new ShardDeleted(unacknowledged, new NodeId(NODE), System.currentTimeMillis()));
         cluster.start(NODE);
         cluster.awaitHealthy(14);
-        Awaitility.await("the node to report the lost shard after its start")
+        Awaitility.await("the disk to report the lost shard after its start")
                 .atMost(RECOVERY_TIMEOUT)
                 .until(() -> verify().contains("incomplete " + removed.chunk()));
         append(
@@ -94,7 +94,7 @@ final class AuditScenario {
                         "shard-uncounted " + stray + " on " + NODE);
 
         cluster.stop(NODE);
-        cluster.start(NODE, "node.reconcileEvery=4s");
+        cluster.start(NODE, "disk.reconcileEvery=4s");
         cluster.start("repair");
         awaitCleanAudit();
         assertThat(verify("--bucket", bucket)).isEmpty();

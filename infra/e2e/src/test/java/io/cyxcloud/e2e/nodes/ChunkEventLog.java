@@ -106,12 +106,7 @@ final class ChunkEventLog {
 
     private <T> List<T> read(Topic<T> topic) {
         List<T> all = new ArrayList<>();
-        EventTail<T> tail = new EventTail<>(log, topic, EventTail.From.BEGINNING);
-        try {
-            tail.drain((position, timestampMs, event) -> all.add(event));
-        } finally {
-            tail.closeIdle();
-        }
+        EventTail.readAll(log, topic, (position, timestampMs, event) -> all.add(event));
         return all;
     }
 

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
  * traced.
  */
 @Tag("faults")
-@Tag("concurrent")
 class DamageIT {
     /** One chunk. */
     private static final int SIZE = 1 << 20;
@@ -120,16 +119,14 @@ class DamageIT {
 
     private static <T, K extends T> List<K> found(KafkaAccess log, Topic<T> topic, Class<K> kind) {
         List<K> found = new ArrayList<>();
-        EventTail<T> tail = new EventTail<>(log, topic, EventTail.From.BEGINNING);
-        try {
-            tail.drain((position, timestampMs, event) -> {
-                if (kind.isInstance(event)) {
-                    found.add(kind.cast(event));
-                }
-            });
-        } finally {
-            tail.closeIdle();
-        }
+        EventTail.readAll(
+                log,
+                topic,
+                (position, timestampMs, event) -> {
+                    if (kind.isInstance(event)) {
+                        found.add(kind.cast(event));
+                    }
+                });
         return found;
     }
 }

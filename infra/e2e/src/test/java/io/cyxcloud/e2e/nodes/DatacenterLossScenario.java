@@ -50,13 +50,13 @@ final class DatacenterLossScenario {
             all.invokeAll(lost.stream().map(this::stopping).toList());
         }
         // A pause of the failure detector restarts its timeouts.
-        Awaitility.await("the nodes to be suspected")
+        Awaitility.await("the disks to be suspected")
                 .atMost(WAIT_MAX)
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() -> {
                     assertReadable(objects);
                     String reasons = status.fetch().get("reasons").toString();
-                    return reasons.contains(lost.size() + " nodes are silent");
+                    return reasons.contains(lost.size() + " disks are silent");
                 });
         long suspectedMs = System.currentTimeMillis();
         Awaitility.await("the outage to last long enough")
@@ -69,8 +69,8 @@ final class DatacenterLossScenario {
         assertThat(report.get("reasons").toString())
                 .contains(
                         "STANDARD needs 11",
-                        "1 node has failed",
-                        lost.size() + " nodes are silent");
+                        "1 disk has failed",
+                        lost.size() + " disks are silent");
         assertThat(report.get("redundancy").get("lost").asInt()).as(report.toString()).isZero();
     }
 

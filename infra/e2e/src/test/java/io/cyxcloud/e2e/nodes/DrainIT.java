@@ -25,7 +25,6 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * too few for RS(10,4), so the drain ends only when the STANDARD objects are re-encoded.
  */
 @Tag("faults")
-@Tag("concurrent")
 class DrainIT {
     private static final int ONE_CHUNK = 1 << 20;
     private static final int PACKED = 100_001;
@@ -39,7 +38,7 @@ class DrainIT {
                         MachineCluster.start(
                                 directory.resolve("data"),
                                 14,
-                                "placement.drainMin=5s",
+                                "metadata.drainMin=5s",
                                 "ingest.chunkSize=1MiB",
                                 "repair.reencodeAfter=1s");
                 TestBucketClient objects = new TestBucketClient(cluster, "drained")) {
@@ -53,7 +52,7 @@ class DrainIT {
             S3Exception rejected =
                     TestBucketClient.rejection(() -> objects.put("l", ONE_CHUNK, "LOCAL"));
             assertThat(rejected.statusCode()).isEqualTo(503);
-            assertThat(rejected.awsErrorDetails().errorMessage()).contains("LOCAL needs 16 nodes");
+            assertThat(rejected.awsErrorDetails().errorMessage()).contains("LOCAL needs 16 disks");
             ChunkEventLog chunkEvents = new ChunkEventLog(cluster);
             Set<ChunkId> chunks = chunkEvents.placed("COMPACT");
             chunkEvents.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
@@ -70,7 +69,7 @@ class DrainIT {
             assertThat(chunkEvents.repairs(chunks))
                     .isNotEmpty()
                     .extracting(RepairScheduled::reason)
-                    .containsOnly("on draining nodes only");
+                    .containsOnly("on draining disks only");
 
             chunkEvents.await(original, "released", Objects::isNull);
             Set<ChunkId> reencoded = chunkEvents.placed("STANDARD");

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
  * the three datacenters then fails; see {@link DatacenterLossScenario}.
  */
 @Tag("faults")
-@Tag("concurrent")
 @Tag("long")
 class LocalClassIT {
     /** One chunk gives the repair agent too few latency samples to hedge any read. */
@@ -50,7 +49,7 @@ class LocalClassIT {
             assertReadable(objects); // Read immediately, before the failure is detected.
             chunkEvents.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
             chunkEvents.await(
-                    chunks, "fully redundant without the node", ChunkComplete.class::isInstance);
+                    chunks, "fully redundant without the disk", ChunkComplete.class::isInstance);
 
             ShardId lost = new ShardId(first.chunk(), 0);
             Awaitility.await("its first shard rebuilt")

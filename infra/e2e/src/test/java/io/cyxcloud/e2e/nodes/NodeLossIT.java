@@ -33,7 +33,6 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * previous one.
  */
 @Tag("faults")
-@Tag("concurrent")
 class NodeLossIT {
     private static final int ONE_CHUNK = 1 << 20;
     private static final int NINE_CHUNKS = 9_000_001;
@@ -57,7 +56,7 @@ class NodeLossIT {
             Set<ChunkId> chunks = chunkEvents.awaitComplete(1 + 9);
             StatusCommandRunner screen = new StatusCommandRunner(cluster);
             JsonNode initial =
-                    Awaitility.await("the nodes to confirm their shards")
+                    Awaitility.await("the disks to confirm their shards")
                             .atMost(TestServer.WAIT_MAX)
                             .until(
                                     screen::fetch,
@@ -152,7 +151,7 @@ class NodeLossIT {
         chunkEvents.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
         pulled.close();
         chunkEvents.await(
-                chunks, "fully redundant after the node returns", ChunkComplete.class::isInstance);
+                chunks, "fully redundant after the disk returns", ChunkComplete.class::isInstance);
         // Normally there are no repairs, unless the node took longer than the grace period to
         // restart.
         assertThat(chunkEvents.repairs(chunks))
@@ -169,7 +168,7 @@ class NodeLossIT {
                         chunkEvents.repairs(chunks).stream()
                                 .anyMatch(command -> command.atMs() >= stoppedAgainMs));
         chunkEvents.await(
-                chunks, "fully redundant without the node", ChunkComplete.class::isInstance);
+                chunks, "fully redundant without the disk", ChunkComplete.class::isInstance);
         cluster.awaitHealthy(13);
         assertThat(chunkEvents.repairs(chunks))
                 .filteredOn(command -> command.atMs() >= stoppedAgainMs)

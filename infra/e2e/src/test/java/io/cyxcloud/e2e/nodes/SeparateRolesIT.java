@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.e2e.support.VerifyRunner;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.ProcessContext;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.CommandProcess;
 import io.cyxcloud.testkit.cluster.Commands;
@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  * builds on the previous one.
  */
 @Tag("faults")
-@Tag("concurrent")
 class SeparateRolesIT {
     private static final String BUCKET = "roles";
     private static final int NINE_CHUNKS = 9_000_001;
@@ -39,7 +38,7 @@ class SeparateRolesIT {
                         SeparateRoles.start(
                                 directory.resolve("data"),
                                 Layout.FOUR_DATACENTERS,
-                                "placement.drainMin=5s",
+                                "metadata.drainMin=5s",
                                 "ingest.chunkSize=1MiB",
                                 "ingest.packAfter=1s",
                                 "repair.reencodeAfter=1s",
@@ -81,10 +80,10 @@ class SeparateRolesIT {
 
     private static void assertDrainedNodeIsUnused(SeparateRoles cluster, TestBucketClient objects)
             throws Exception {
-        NodeCommandRunner operator = new NodeCommandRunner(cluster);
-        assertThat(operator.node("drain", "dc1-n1")).as(operator.output()).isEqualTo(0);
+        MachineCommandRunner operator = new MachineCommandRunner(cluster);
+        assertThat(operator.machine("drain", "dc1-n1")).as(operator.output()).isEqualTo(0);
         assertThat(operator.output()).contains("dc1-n1 is offline: it may be powered off");
-        assertThat(operator.node("remove", "dc1-n1")).isEqualTo(1);
+        assertThat(operator.machine("remove", "dc1-n1")).isEqualTo(1);
         assertThat(operator.output()).contains("is still running");
 
         cluster.stop("dc1-n1");
@@ -93,29 +92,29 @@ class SeparateRolesIT {
         ChunkEventLog chunkEvents = new ChunkEventLog(cluster);
         chunkEvents.await(
                 chunkEvents.placed("GEO"), "fully redundant", ChunkComplete.class::isInstance);
-        assertThat(operator.node("list")).isEqualTo(0);
+        assertThat(operator.machine("disks")).isEqualTo(0);
         assertThat(operator.output()).containsPattern("dc1-n1 +offline");
     }
 
     private static void assertEmptyLogServesNothing(SeparateRoles cluster, String export)
             throws Exception {
-        cluster.stop("placement");
-        CommandProcess survivor = cluster.startProcess("placement");
+        cluster.stop("metadata");
+        CommandProcess survivor = cluster.startProcess("metadata");
         var _ = Commands.output("log", "export", "--to", export, cluster.option());
-        survivor.await(() -> cluster.isReady("placement"));
+        survivor.await(() -> cluster.isReady("metadata"));
         cluster.replaceLog();
         survivor.await(() -> survivor.output().contains("the brokers have another log"));
-        cluster.stop("placement");
+        cluster.stop("metadata");
 
-        CommandProcess refused = cluster.startProcess("placement");
+        CommandProcess refused = cluster.startProcess("metadata");
         assertThat(refused.awaitExitCode()).isNotZero();
-        assertThat(refused.output()).contains("belongs to log", "cyxcloud log recover");
-        cluster.stop("placement");
+        assertThat(refused.output()).contains("belongs to log", "cyxcloud recover");
+        cluster.stop("metadata");
 
         // The machine with the broker, the state and one node was replaced.
         DirectoryTree.delete(cluster.directory().resolve("state"));
         DirectoryTree.delete(cluster.nodeDirectory("dc1-n1"));
-        var _ = cluster.startProcess("placement");
+        var _ = cluster.startProcess("metadata");
         assertThatThrownBy(() -> cluster.start("dc2-n1")).hasMessageContaining("belongs to log");
         cluster.start("dc1-n1");
         cluster.awaitHealthy(1);
@@ -125,20 +124,32 @@ class SeparateRolesIT {
                     .atMost(TestServer.WAIT_MAX)
                     .untilAsserted(() ->
                             assertThatThrownBy(() -> context.metadata(config).bucket(BUCKET))
-                                    .hasMessageContaining(
-                                            "1 of 2 storage nodes belong to another log"));
+                                    .hasMessageContaining("1 of 2 disks belong to another log"));
         }
         Awaitility.await("the alert")
                 .atMost(TestServer.WAIT_MAX)
                 .untilAsserted(() ->
                         assertThat(Commands.output(2, "status", cluster.option()))
                                 .contains("belong to another log")
-                                .doesNotContain("log reconcile"));
+                                .doesNotContain("lost records", "is paused"));
+        assertThat(Commands.output(1, "recover", cluster.option()))
+                .contains("cannot restore service", "cyxcloud recover");
+        assertThat(
+                        Commands.output(
+                                1,
+                                "recover",
+                                "--force",
+                                "--yes",
+                                "--accept-loss",
+                                cluster.option()))
+                .contains("cannot restore service", "cyxcloud recover");
 
-        cluster.stop("placement");
+        cluster.stop("metadata");
         cluster.replaceLog();
-        var _ = Commands.output("log", "import", "--from", export, cluster.option());
-        var _ = cluster.startProcess("placement");
+        var _ =
+                Commands.output(
+                        "recover", "--yes", "--accept-loss", "--from", export, cluster.option());
+        var _ = cluster.startProcess("metadata");
         cluster.start("dc2-n1");
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
             Awaitility.await("the restored bucket")

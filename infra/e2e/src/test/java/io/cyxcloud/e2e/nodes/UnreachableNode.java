@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cyxcloud.e2e.support.ShortLivedJvmFlags;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.ShardClientConfig;
@@ -53,19 +53,19 @@ final class UnreachableNode implements AutoCloseable {
         this.relay =
                 RoleKind.RELAY.start(
                         cluster.configuration(PeerRole.RELAY, "r1")
-                                .set("relay.port", String.valueOf(relayEndpoint.port()), ORIGIN)
+                                .set("machine.port", String.valueOf(relayEndpoint.port()), ORIGIN)
                                 .load(),
                         _ -> {});
         Path directory = data.resolve("joined").resolve(ID.value());
 
         Files.createDirectories(directory);
         ConfigLoader config =
-                cluster.configuration(PeerRole.NODE, ID.value())
-                        .set("node.id", ID.value(), ORIGIN)
-                        .set("node.datacenter", "home", ORIGIN)
-                        .set("node.relays", relayEndpoint.toString(), ORIGIN)
-                        .set("node.dataDir", directory.resolve("shards").toString(), ORIGIN)
-                        .set("node.capacity", "4GiB", ORIGIN)
+                cluster.configuration(PeerRole.DISK, ID.value())
+                        .set("disk.id", ID.value(), ORIGIN)
+                        .set("machine.datacenter", "home", ORIGIN)
+                        .set("disk.relays", relayEndpoint.toString(), ORIGIN)
+                        .set("disk.dataDirs", directory.resolve("shards").toString(), ORIGIN)
+                        .set("disk.capacity", "4GiB", ORIGIN)
                         // The namespace has no loopback interface of its own.
                         .set("metrics.host", "0.0.0.0", ORIGIN);
         this.process =
@@ -73,7 +73,7 @@ final class UnreachableNode implements AutoCloseable {
                         CommandProcess.role(
                                 directory,
                                 "node",
-                                RoleKind.NODE,
+                                RoleKind.DISK,
                                 config,
                                 ShortLivedJvmFlags.FLAGS));
     }

@@ -1,16 +1,16 @@
 package io.cyxcloud.e2e.operations;
 
+import io.cyxcloud.admin.HttpAdminClient;
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.jobs.copy.RemoteBucket;
+import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
+import io.cyxcloud.jobs.migration.RemoteStore;
+import io.cyxcloud.jobs.s3client.http.RawS3Client;
+import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.auth.core.RequestSigner;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
-import io.cyxcloud.server.admin.HttpAdminClient;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.migration.RemoteBucket;
-import io.cyxcloud.server.migration.RemoteStore;
-import io.cyxcloud.server.migration.core.ListedKeyVersion;
-import io.cyxcloud.server.pki.RootCredentials;
-import io.cyxcloud.server.s3client.http.RawS3Client;
-import io.cyxcloud.server.s3client.http.S3Request;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,8 +21,9 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 
 /** The admin API and a blocking S3 client of a cluster, as root. */
-record AdminSession(AdminClient admin, RemoteStore store, RawS3Client s3) implements AutoCloseable {
-    static AdminSession open(TestCluster cluster) throws InterruptedException {
+public record AdminSession(AdminClient admin, RemoteStore store, RawS3Client s3)
+        implements AutoCloseable {
+    public static AdminSession open(TestCluster cluster) throws InterruptedException {
         RootCredentials root = cluster.root();
         var signer =
                 new RequestSigner(
@@ -31,6 +32,11 @@ record AdminSession(AdminClient admin, RemoteStore store, RawS3Client s3) implem
                         null,
                         "us-east-1",
                         HttpAdminClient.SERVICE);
+        return open(cluster, HttpAdminClient.connect(cluster.endpoint(), () -> signer));
+    }
+
+    public static AdminSession open(TestCluster cluster, AdminClient admin) {
+        RootCredentials root = cluster.root();
         var store =
                 new RemoteStore(
                         cluster.endpoint().toString(),
@@ -39,8 +45,7 @@ record AdminSession(AdminClient admin, RemoteStore store, RawS3Client s3) implem
                         root.secret(),
                         null,
                         null);
-        return new AdminSession(
-                HttpAdminClient.connect(cluster.endpoint(), () -> signer), store, store.open());
+        return new AdminSession(admin, store, store.open());
     }
 
     static void eventually(ThrowingRunnable assertion) {

@@ -72,7 +72,7 @@ class ConsoleIT {
             Awaitility.await()
                     .atMost(TIMEOUT)
                     .until(() ->
-                            console.getJson("status").get("nodes").size()
+                            console.getJson("status").get("disks").size()
                                     == cluster.nodeNames().size());
         }
     }
@@ -101,8 +101,7 @@ class ConsoleIT {
             throws IOException, InterruptedException {
         JsonNode window = console.getJson("history/window");
         assertThat(window.get("fromMs").asLong()).isLessThan(beforeMs);
-        String range =
-                "?bucket=%s&fromMs=%d&toMs=%s".formatted(bucket, beforeMs, window.get("nowMs"));
+        String range = "?bucket=%s&from=%d&to=%s".formatted(bucket, beforeMs, window.get("nowMs"));
         assertThat(console.getJson("history/diff" + range).get("changes"))
                 .singleElement()
                 .satisfies(change -> {
@@ -122,9 +121,9 @@ class ConsoleIT {
                                                                         System.currentTimeMillis()))
                                                 .findValuesAsText("firstKey"))
                                 .containsExactly("console/big"));
-        assertThat(console.getJson("status?asOf=" + beforeMs).get("nodes"))
+        assertThat(console.getJson("status?asOf=" + beforeMs).get("disks"))
                 .hasSize(cluster.nodeNames().size());
-        assertThat(console.getJson("status?asOf=1").get("nodes")).isEmpty();
+        assertThat(console.getJson("status?asOf=1").get("disks")).isEmpty();
     }
 
     private void awaitAllShardsAcknowledged(ConsoleClient console) {
@@ -140,7 +139,7 @@ class ConsoleIT {
                         chunk.get("shards")
                                 .forEach(shard -> {
                                     if (shard.get("acknowledged").asBoolean()) {
-                                        nodes.add(shard.get("node").asText());
+                                        nodes.add(shard.get("disk").asText());
                                     }
                                 });
                         assertThat(nodes).hasSize(14);

@@ -3,13 +3,13 @@ package io.cyxcloud.e2e.operations;
 import static io.cyxcloud.e2e.support.GatewayMetricsProbe.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.admin.replication.ReplicationApi;
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.server.admin.replication.ReplicationApi;
-import io.cyxcloud.server.metrics.DeployedQuery;
-import io.cyxcloud.server.metrics.Exposition;
+import io.cyxcloud.runtime.metrics.DeployedQuery;
+import io.cyxcloud.runtime.metrics.Exposition;
 import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
@@ -89,7 +89,7 @@ class MetricsIT {
                             assertThat(value(after, total) - value(before, total))
                                     .isGreaterThanOrEqualTo(SIZE);
                         }
-                        assertThat(value(after, "cyxcloud_cluster_nodes{health=\"healthy\"}"))
+                        assertThat(value(after, "cyxcloud_cluster_disks{health=\"healthy\"}"))
                                 .isEqualTo(14);
                         assertThat(
                                         value(

@@ -2,13 +2,13 @@ package io.cyxcloud.e2e.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.admin.HttpAdminClient;
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.identity.PolicyApi;
+import io.cyxcloud.admin.identity.UserApi;
 import io.cyxcloud.e2e.support.ConsoleClient;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.s3.auth.core.RequestSigner;
-import io.cyxcloud.server.admin.HttpAdminClient;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.identity.PolicyApi;
-import io.cyxcloud.server.admin.identity.UserApi;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.SharedCluster;
@@ -45,13 +45,13 @@ class RemoteAdminIT {
     @Test
     void inspectsAndChangesTheCluster() throws Exception {
         String node = cluster.nodeNames().getFirst();
-        assertThat(run(root, 0, "node", "list")).contains(cluster.nodeNames());
-        assertThat(run(root, 0, "node", "show", node)).contains(node);
-        var _ = run(root, 0, "rebalance", "pause");
+        assertThat(run(root, 0, "machine", "disks")).contains(cluster.nodeNames());
+        assertThat(run(root, 0, "machine", "disks", node)).contains(node);
+        var _ = run(root, 0, "rebalance", "--pause");
         try {
-            eventually(() -> assertThat(run(root, 0, "rebalance", "status")).contains("is paused"));
+            eventually(() -> assertThat(run(root, 0, "rebalance")).contains("is paused"));
         } finally {
-            var _ = run(root, 0, "rebalance", "resume");
+            var _ = run(root, 0, "rebalance", "--resume");
         }
         try (ConsoleClient console = new ConsoleClient(cluster)) {
             eventually(() ->
@@ -62,13 +62,13 @@ class RemoteAdminIT {
         }
         assertThat(run(root, 0, "history", "trim", "--keep", "30d", "--yes", "--no-wait"))
                 .contains("history now starts at");
-        assertThat(run(root, 1, "erasures", "forget", "nothing"))
+        assertThat(run(root, 1, "purges", "--forget", "nothing"))
                 .contains("no metadata instance is named nothing");
     }
 
     /** The report is several times the size of a job's output buffer. */
     @Test
-    void rewindListsEveryKeyAndNamesItsCaller() {
+    void restoreListsEveryKeyAndNamesItsCaller() {
         long thenMs = System.currentTimeMillis();
         Awaitility.await().until(() -> System.currentTimeMillis() > thenMs);
         List<String> keys = IntStream.range(100, 620).mapToObj(i -> i + "k".repeat(900)).toList();
@@ -76,7 +76,7 @@ class RemoteAdminIT {
                 .gather(Gatherers.mapConcurrent(16, key -> objects.put(key, new byte[0])))
                 .forEach(_ -> {});
         assertThat(
-                        run(root, 0, "bucket", "rewind", bucket, "--to", "" + thenMs)
+                        run(root, 0, "bucket", "restore", bucket, "--to", "" + thenMs)
                                 .lines()
                                 .filter(line -> line.startsWith("delete ")))
                 .containsExactlyElementsOf(keys.stream().map(key -> "delete " + key).toList());
@@ -126,24 +126,24 @@ class RemoteAdminIT {
                 .contains("admin:SetBucketQuota");
         assertThat(run(user, 1, "object", "history", other, "hidden"))
                 .contains("admin:ListObjectEvents");
-        assertThat(run(user, 1, "object", "erase", other, "hidden", "--yes"))
-                .contains("admin:EraseObject");
+        assertThat(run(user, 1, "object", "purge", other, "hidden", "--yes"))
+                .contains("admin:PurgeObject");
         assertThat(run(user, 1, "history", "trim", "--keep", "30d", "--yes"))
                 .contains("admin:TrimHistory");
-        assertThat(run(user, 1, "object", "erase", bucket, "k", "--yes", "--now"))
-                .contains("admin:PurgeErasures");
-        assertThat(run(user, 1, "object", "erase", bucket, "k", "--yes", "--wait"))
-                .contains("admin:ListErasures");
+        assertThat(run(user, 1, "object", "purge", bucket, "k", "--yes", "--now"))
+                .contains("admin:CompletePurges");
+        assertThat(run(user, 1, "object", "purge", bucket, "k", "--yes", "--wait"))
+                .contains("admin:ListPurges");
         assertThat(objects.keys()).containsExactly("k");
 
-        assertThat(run(user, 0, "object", "erase", bucket, "k", "--yes", "--by", "root"))
+        assertThat(run(user, 0, "object", "purge", bucket, "k", "--yes", "--by", "root"))
                 .contains("an object in another bucket")
                 .doesNotContain("hidden");
         assertThat(objects.keys()).isEmpty();
-        assertThat(run(root, 0, "erasures", "list"))
+        assertThat(run(root, 0, "purges"))
                 .contains("bucket %s  k  by root (%s)".formatted(bucket, bucket));
-        assertThat(run(root, 3, "erasures", "wait", "--timeout", "1"))
-                .contains("waiting for the next purge");
+        assertThat(run(root, 3, "purges", "--wait", "--timeout", "1"))
+                .contains("waiting for the next pass");
     }
 
     private static void eventually(ThrowingRunnable check) {

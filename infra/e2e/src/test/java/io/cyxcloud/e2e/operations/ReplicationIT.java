@@ -4,18 +4,27 @@ import static io.cyxcloud.e2e.operations.AdminSession.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.admin.job.JobApi;
+import io.cyxcloud.admin.replication.ReplicationApi;
+import io.cyxcloud.cli.options.AdminJobs;
+import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.jobs.copy.VersionCopier;
+import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
+import io.cyxcloud.jobs.migration.RemoteStore;
+import io.cyxcloud.jobs.replication.ReplicationProgress;
+import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.s3.request.ImportHeaders;
 import io.cyxcloud.s3.tagging.core.Tagging;
-import io.cyxcloud.server.admin.replication.ReplicationApi;
-import io.cyxcloud.server.migration.core.ListedKeyVersion;
-import io.cyxcloud.server.replication.ReplicationProgress;
-import io.cyxcloud.server.s3client.http.S3Request;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -24,6 +33,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Replicates between two buckets of one cluster. The client checks use two clusters, and MinIO. */
 @ExtendWith(SharedCluster.class)
 class ReplicationIT {
+    private static final String ACLS =
+            "<OwnershipControls><Rule><ObjectOwnership>ObjectWriter</ObjectOwnership></Rule></OwnershipControls>";
+
     private final AdminSession root;
     private final String bucket;
     private final String other;
@@ -81,10 +93,7 @@ class ReplicationIT {
         }
         awaitBoth();
         assertThat(root.get(other, "new", "tagging")).contains("later");
-        root.admin()
-                .call(
-                        ReplicationApi.UPDATE,
-                        new ReplicationApi.UpdateTarget(bucket, null, null, true, true));
+        root.admin().call(ReplicationApi.RESYNC, new ReplicationApi.Resync(bucket, true));
         awaitBoth();
         assertThat(root.versions(other))
                 .as("after a resync")
@@ -153,6 +162,126 @@ class ReplicationIT {
         remove(bucket);
     }
 
+    @Test
+    void grantsAndAnnotationsFollowTheirOriginal() throws Exception {
+
+        enableVersioning();
+        root.set(bucket, "", "ownershipControls", ACLS);
+        root.put(bucket, "k", "content");
+        add(bucket, other, false);
+        await(bucket);
+
+        root.s3().call(annotation("PUT"), new byte[] {'a'});
+        await(bucket);
+        assertThat(root.get(other, "k", "annotation")).contains(">note<");
+        setAcl("public-read");
+        eventually(() ->
+                assertThat(status(bucket, "k"))
+                        .as("without ACLs at the target")
+                        .isEqualTo("FAILED"));
+        root.set(other, "", "ownershipControls", ACLS);
+        await(bucket);
+        assertThat(root.get(other, "k", "acl")).contains("AllUsers");
+
+        // An interrupted resync leaves the content without its grants.
+        ListedKeyVersion copy = root.versions(other).getFirst();
+        var name = (VersionName.ExactVersion) VersionName.parse(String.valueOf(copy.id()));
+        root.s3().call(S3Request.of("DELETE", other, "k").with("versionId", copy.id()));
+        root.s3()
+                .call(
+                        S3Request.of("PUT", other, "k")
+                                .withHeaders(
+                                        VersionCopier.importHeaders(
+                                                copy,
+                                                ImportHeaders.REPLICA,
+                                                name.sequence() + " " + copy.id())),
+                        "content".getBytes(StandardCharsets.UTF_8));
+        root.admin().call(ReplicationApi.RESYNC, new ReplicationApi.Resync(bucket, false));
+        await(bucket);
+        assertThat(root.get(other, "k", "acl")).contains("AllUsers");
+
+        setAcl("private");
+        root.s3().call(annotation("DELETE"));
+        await(bucket);
+        assertThat(root.get(other, "k", "acl")).doesNotContain("AllUsers");
+        assertThat(root.get(other, "k", "annotation")).doesNotContain(">note<");
+        remove(bucket);
+    }
+
+    @Test
+    void anotherStoreRejectsLateWritesAndItsLossesAreFailures() throws Exception {
+        enableVersioning();
+        root.set(bucket, "", "ownershipControls", ACLS);
+        root.put(bucket, "k", "1");
+        root.put(bucket, "k", "2");
+        setAcl("public-read");
+        root.delete(bucket, "k");
+        root.put(bucket, "k", "3");
+        List<S3Request> writes = new CopyOnWriteArrayList<>();
+        S3Relay.Hook hook =
+                request -> {
+                    if (!request.method().equals("HEAD") && request.query().isEmpty()) {
+                        writes.add(request);
+                    }
+                    // This store has no conditions for one key.
+                    return request.key().equals("plain")
+                                    && request.headers().containsKey("if-none-match")
+                            ? request.with("unimplemented", "")
+                            : request;
+                };
+        try (S3Relay relay = new S3Relay(root.s3(), hook)) {
+            add(relay);
+            eventually(() -> assertThat(status(bucket, "k")).isEqualTo("COMPLETED"));
+            assertThat(progress(bucket).failedVersions()).as("without ACLs at the target").isOne();
+            assertThat(writes)
+                    .extracting(S3Request::method)
+                    .containsExactly("PUT", "PUT", "DELETE", "PUT");
+            List<String> bodies = List.of("1", "2", "");
+            for (int i = 0; i < bodies.size(); i++) {
+                S3Request late = writes.get(i);
+                byte[] body = bodies.get(i).getBytes(StandardCharsets.UTF_8);
+                assertThatThrownBy(() -> root.s3().call(late, body)).hasMessageContaining("412");
+            }
+            root.set(other, "", "ownershipControls", ACLS);
+            setAcl("public-read");
+            root.put(bucket, "plain", "p");
+            await(bucket);
+            List<ListedKeyVersion> copies = root.versions(other);
+            assertThat(copies).as("a retry writes no second copy").hasSize(5);
+
+            root.s3()
+                    .call(S3Request.of("DELETE", other, "k").with("versionId", copies.get(3).id()));
+            root.admin().call(ReplicationApi.RESYNC, new ReplicationApi.Resync(bucket, false));
+            await(bucket);
+            assertThat(root.get(other, "k")).isEqualTo("3");
+            assertThat(root.get(other, "k", "acl")).contains("AllUsers");
+            assertThat(
+                            root.s3()
+                                    .read(
+                                            S3Request.of("GET", other, "k")
+                                                    .with("acl", "")
+                                                    .with("versionId", copies.getFirst().id())))
+                    .asString(StandardCharsets.UTF_8)
+                    .as("a copy that no revocation would reach")
+                    .doesNotContain("AllUsers");
+            remove(bucket);
+        }
+    }
+
+    private S3Request annotation(String method) {
+        return S3Request.of(method, bucket, "k")
+                .with("annotation", "")
+                .with("annotationName", "note");
+    }
+
+    private void setAcl(String canned) throws IOException {
+        root.s3()
+                .call(
+                        S3Request.of("PUT", bucket, "k")
+                                .with("acl", "")
+                                .withHeaders(Map.of("x-amz-acl", canned)));
+    }
+
     private void enableVersioning() throws IOException {
         root.setVersioning(bucket, "Enabled");
         root.setVersioning(other, "Enabled");
@@ -165,6 +294,16 @@ class ReplicationIT {
                         new ReplicationApi.AddTarget(from, root.store(), to, withoutRules));
     }
 
+    private void add(S3Relay relay) throws Exception {
+        var store =
+                new RemoteStore(
+                        relay.endpoint().toString(), "us-east-1", "key", "secret", null, null);
+        root.admin()
+                .call(
+                        ReplicationApi.ADD,
+                        new ReplicationApi.AddTarget(bucket, store, other, false));
+    }
+
     private void remove(String name) throws Exception {
         root.admin().call(ReplicationApi.REMOVE, new ReplicationApi.TargetName(name));
     }
@@ -174,14 +313,14 @@ class ReplicationIT {
     }
 
     private ReplicationProgress progress(String name) throws Exception {
-        return root
-                .admin()
-                .call(ReplicationApi.LIST, new ReplicationApi.TargetsRequest(null))
-                .targets()
-                .stream()
-                .filter(one -> one.bucket().equals(name))
-                .findFirst()
-                .orElseThrow();
+        return AdminJobs.result(
+                root.admin()
+                        .call(
+                                JobApi.LIST,
+                                new JobApi.JobsRequest(JobKind.REPLICATION.id(name), null))
+                        .jobs()
+                        .getFirst(),
+                ReplicationProgress.class);
     }
 
     private void awaitBoth() {

@@ -5,23 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.cyxcloud.admin.HttpAdminClient;
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.history.HistoryApi;
+import io.cyxcloud.admin.identity.PolicyApi;
+import io.cyxcloud.admin.identity.UserApi;
+import io.cyxcloud.admin.purge.ErasureApi;
+import io.cyxcloud.admin.snapshot.SnapshotApi;
 import io.cyxcloud.cli.options.AdminJobs;
+import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.json.Json;
-import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
+import io.cyxcloud.jobs.migration.RemoteStore;
+import io.cyxcloud.jobs.s3client.http.RawS3Client;
+import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.jobs.snapshot.SnapshotSchedule;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.clone.Clones;
+import io.cyxcloud.placement.restore.RestoreStep;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.s3.auth.core.RequestSigner;
 import io.cyxcloud.s3.tagging.core.Tagging;
-import io.cyxcloud.server.admin.erasure.ErasureApi;
-import io.cyxcloud.server.admin.history.HistoryApi;
-import io.cyxcloud.server.admin.identity.UserApi;
-import io.cyxcloud.server.admin.snapshot.SnapshotApi;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.ProcessContext;
-import io.cyxcloud.server.migration.RemoteStore;
-import io.cyxcloud.server.migration.core.ListedKeyVersion;
-import io.cyxcloud.server.s3client.http.RawS3Client;
-import io.cyxcloud.server.s3client.http.S3Request;
-import io.cyxcloud.server.snapshot.SnapshotSchedule;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
@@ -35,6 +41,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -93,37 +100,23 @@ class SnapshotIT {
         assertThat(list())
                 .extracting(SnapshotApi.Entry::objects, SnapshotApi.Entry::exclusiveBytes)
                 .containsExactly(tuple(4L, 1_600_002L));
-        assertThat(
-                        root.admin()
-                                .call(
-                                        SnapshotApi.DIFF,
-                                        new SnapshotApi.CompareRequest(
-                                                bucket, "s", null, null, null))
-                                .changes())
-                .hasSize(5);
+        assertThat(command("diff", "--from=s").lines())
+                .containsExactly(
+                        "added   copy",
+                        "changed inline",
+                        "deleted packed",
+                        "deleted parts",
+                        "deleted stream");
+        assertThat(diff("s", "s")).isEmpty();
+        assertThatThrownBy(() -> diff("s", "2020-01-01T00:00:00Z"))
+                .hasMessageContaining("two times or two snapshots");
+        assertThatThrownBy(() -> diff("2020", "s")).hasMessageContaining("neither a snapshot");
+        assertThatThrownBy(() -> snapshot("1700000000000"))
+                .hasMessageContaining("taken for a time");
 
-        for (long expected : List.of(5L, 0L)) {
-            assertThat(
-                            AdminJobs.run(
-                                            root.admin(),
-                                            SnapshotApi.PREVIEW,
-                                            new SnapshotApi.PreviewRequest(
-                                                    bucket, "s", null, false),
-                                            HistoryApi.RestoreResult.class,
-                                            _ -> {})
-                                    .changed())
-                    .isEqualTo(expected);
-            assertThat(
-                            Commands.output(
-                                    "bucket",
-                                    "snapshot",
-                                    "restore",
-                                    bucket,
-                                    "s",
-                                    "--data",
-                                    cluster.directory().toString()))
-                    .contains("finished", expected + " changed, 0 skipped");
-        }
+        assertThat(command("restore", "--to=s", "--dry-run")).contains("5 changes planned");
+        assertThat(command("restore", "--to=s")).contains("5 changes made");
+        assertThat(restore(root.admin()).summary()).endsWith(" 0 changed, 0 skipped");
         root.admin().call(SnapshotApi.DELETE, new SnapshotApi.SnapshotName(bucket, "s"));
         assertThatThrownBy(() -> root.get(alias, "inline")).hasMessageContaining("NoSuchBucket");
         assertContent(bucket);
@@ -231,7 +224,7 @@ class SnapshotIT {
     @Test
     void aScheduleKeepsTheNewestAndLocksThem() throws Exception {
         snapshot("manual");
-        CyxConfig config = cluster.configuration(PeerRole.PLACEMENT).load();
+        CyxConfig config = cluster.configuration(PeerRole.METADATA).load();
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
             Metadata metadata = context.metadata(config);
             BucketRow row = metadata.bucket(bucket).orElseThrow();
@@ -258,6 +251,78 @@ class SnapshotIT {
                                         SnapshotApi.DELETE,
                                         new SnapshotApi.SnapshotName(bucket, "auto-19700101-0000")))
                 .hasMessageContaining("locked until");
+    }
+
+    @Test
+    void aRestoreIsAuthorizedKeyByKey() throws Exception {
+        root.put(bucket, "open", "");
+        root.put(bucket, "secret", "");
+        snapshot("s");
+        root.delete(bucket, "open");
+        root.delete(bucket, "secret");
+        String policy =
+                "{'Statement':[{'Effect':'Deny','Principal':'*','Action':'s3:PutObject','Resource':'arn:aws:s3:::BUCKET/secret'}]}";
+        root.set(bucket, "", "policy", policy.replace("BUCKET", bucket).replace('\'', '"'));
+        root.admin().call(UserApi.CREATE, new UserApi.NewUser(bucket, null));
+        root.admin()
+                .call(
+                        PolicyApi.of(EntityKind.USER).attach(),
+                        new PolicyApi.Binding(bucket, "administrator:" + bucket));
+        root.admin()
+                .call(UserApi.CREATE_KEY, new UserApi.NewKey(bucket, bucket, "a-chosen-secret"));
+        var signer =
+                new RequestSigner(
+                        bucket, "a-chosen-secret", null, "us-east-1", HttpAdminClient.SERVICE);
+
+        try (AdminClient user = HttpAdminClient.connect(cluster.endpoint(), () -> signer)) {
+            eventually(() ->
+                    assertThat(restore(user).firstSkipped())
+                            .extracting(RestoreStep::key)
+                            .containsExactly("secret"));
+
+            String history =
+                    "{'Statement':[{'Effect':'Allow','Principal':'*','Action':'cyx:ListBucketAsOf','Resource':'arn:aws:s3:::BUCKET'}]}";
+            root.set(bucket, "", "policy", history.replace("BUCKET", bucket).replace('\'', '"'));
+            var policies = PolicyApi.of(EntityKind.USER);
+            root.admin()
+                    .call(policies.attach(), new PolicyApi.Binding(bucket, "read-write:" + bucket));
+            root.admin()
+                    .call(
+                            policies.detach(),
+                            new PolicyApi.Binding(bucket, "administrator:" + bucket));
+            eventually(() ->
+                    assertThatThrownBy(() -> restore(user))
+                            .hasMessageContaining("admin:ListSnapshots"));
+        }
+        assertThat(root.versions(bucket)).extracting(ListedKeyVersion::key).containsExactly("open");
+    }
+
+    private String command(String name, String... options) {
+        return Commands.output(
+                Stream.concat(
+                                Stream.of(
+                                        "bucket",
+                                        name,
+                                        bucket,
+                                        "--data",
+                                        cluster.directory().toString()),
+                                Stream.of(options))
+                        .toArray(String[]::new));
+    }
+
+    private List<HistoryApi.Change> diff(String from, String to) throws Exception {
+        return root.admin()
+                .call(HistoryApi.DIFF, new HistoryApi.DiffRequest(bucket, null, from, to, null))
+                .changes();
+    }
+
+    private HistoryApi.RestoreResult restore(AdminClient client) throws Exception {
+        return AdminJobs.run(
+                client,
+                HistoryApi.RESTORE,
+                new HistoryApi.RestoreRequest(bucket, null, null, "s", 0, false, false),
+                HistoryApi.RestoreResult.class,
+                _ -> {});
     }
 
     private void fill() throws IOException {

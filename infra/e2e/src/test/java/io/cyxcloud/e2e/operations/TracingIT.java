@@ -107,7 +107,7 @@ class TracingIT {
                 .extracting(ReceivedSpan::name)
                 .contains(metadataSpan);
         assertThat(children)
-                .filteredOn(exported -> exported.role().equals("node"))
+                .filteredOn(exported -> exported.role().equals("disk"))
                 .allMatch(exported -> exported.name().equals(shardSpan))
                 .extracting(exported -> exported.attribute("cyx.node"))
                 .hasSizeGreaterThanOrEqualTo(nodesMin)

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.cyxcloud.backup.files.ClusterFiles;
+import io.cyxcloud.backup.files.NodeFiles;
+import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.Metadata;
-import io.cyxcloud.server.backup.BackupStore;
-import io.cyxcloud.server.clusterfiles.ClusterFiles;
-import io.cyxcloud.server.clusterfiles.NodeFiles;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.Seeds;
 import io.cyxcloud.testkit.cluster.SharedCluster;
@@ -34,7 +34,7 @@ final class ClusterFilesIT {
 
     @Test
     void storesRewritesAndPurgesFiles(TestCluster cluster) throws Exception {
-        CyxConfig config = cluster.configuration(PeerRole.PLACEMENT).load();
+        CyxConfig config = cluster.configuration(PeerRole.METADATA).load();
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {});
                 ClusterFiles files = ClusterFiles.open(config, context, context.metadata(config))) {
             Metadata metadata = context.metadata(config);
@@ -75,15 +75,17 @@ final class ClusterFilesIT {
             assertThat(onNodes.list("files-test/")).containsExactly(LARGE, ORPHAN, RACED);
             assertThat(files.removeOrphans("", _ -> false)).isEmpty();
             assertThat(files.removeOrphans("files-test/", _ -> true)).containsExactly(ORPHAN);
-            assertThat(files.isPurged(List.of(LARGE))).isFalse();
+            assertThat(onNodes.list("files-test/")).containsExactly(LARGE, RACED);
 
             List<String> names = List.of(LARGE, RACED, ORPHAN);
             for (String name : names) {
                 files.delete(name);
                 assertThat(files.find(name)).isEmpty();
             }
-            await().atMost(TIMEOUT).until(() -> files.isPurged(names));
-            assertThat(onNodes.list("files-test/")).isEmpty();
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            onNodes.list("files-test/").isEmpty()
+                                    && onNodes.unreadableCount("files-test/") == 0);
         }
     }
 

@@ -5,27 +5,42 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.backup.files.NodeFiles;
+import io.cyxcloud.backup.files.OfflineDisks;
+import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.backup.format.core.StepManifest;
+import io.cyxcloud.backup.restore.RestorePlan;
+import io.cyxcloud.backup.restore.RestorePlanner;
 import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.e2e.support.VerifyRunner;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.log.IntegrityView;
+import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
-import io.cyxcloud.server.backup.BackupStore;
-import io.cyxcloud.server.clusterfiles.NodeFiles;
-import io.cyxcloud.server.clusterfiles.OfflineDisks;
-import io.cyxcloud.server.machine.disk.Disk;
-import io.cyxcloud.server.machine.run.MachineOptions;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.runtime.process.DirectoryTree;
+import io.cyxcloud.server.machine.MachineOptions;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.MachineCluster;
-import io.cyxcloud.tools.restore.RestorePlanner;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestServer;
+import io.cyxcloud.tools.archive.ArchiveLocation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,11 +49,10 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /**
- * After the loss of all brokers and state stores, the nodes' disks and the key file restore the
- * cluster, and yield all objects without it.
+ * After the loss of all brokers and state stores, the nodes' disks restore the cluster, with their
+ * own backup or with an export, and yield all objects without it.
  */
 @Tag("faults")
-@Tag("concurrent")
 class DisasterIT {
     private static final Logger LOG = LoggerFactory.getLogger(DisasterIT.class);
     private static final int OBJECTS = 20;
@@ -53,7 +67,6 @@ class DisasterIT {
         line.setErr(new PrintWriter(err, true));
         int status =
                 line.execute(
-                        "dr",
                         "drill",
                         "--in",
                         scratch.toString(),
@@ -61,29 +74,115 @@ class DisasterIT {
                         String.valueOf(OBJECTS),
                         "--json",
                         "--set",
-                        "node.capacity=4GiB");
+                        "disk.capacity=4GiB");
         assertThat(status).as("%s%s", err, out).isZero();
         JsonNode report = Json.MAPPER.readTree(out.toString());
         LOG.info("{}", report);
         assertThat(report.required("objectCount").asInt()).isEqualTo(OBJECTS);
         assertThat(report.required("salvaged").required("objectCount").asInt()).isEqualTo(OBJECTS);
-        assertThat(Commands.output("log", "verify", "--from", scratch.resolve("export").toString()))
-                .contains("intact: a checkpoint and", "complete as of");
 
         List<Disk> disks =
                 MachineOptions.disksIn(scratch.resolve("data"), 4).stream()
                         .map(path -> Disk.in(path).orElseThrow())
                         .toList();
-        List<String> recover = new ArrayList<>(List.of("log", "recover"));
+        loseLog(disks);
+        assertThatThrownBy(() -> start(scratch)).hasMessageContaining("cyxcloud recover");
+        assertThat(recover(0, disks, "--dry-run")).contains("Plan: ", "of log 000001-");
+        assertThat(recover(1, disks)).as("without a terminal").contains("--yes");
+        disks.forEach(disk -> assertThat(disk.log()).doesNotExist());
+        assertThat(recover(0, disks, "--yes"))
+                .contains("Restored:", "of log 000001-", "recovery point: ");
+        assertEpochsIncrease(disks);
+
+        // The export is a whole generation older than the backup on the disks.
+        loseLog(disks);
+        Path export = scratch.resolve("export");
+        assertThat(recover(1, disks, "--from=" + export, "--yes"))
+                .contains("is used without --from");
+        assertThat(recover(0, disks, "--from=" + export, "--yes", "--accept-loss"))
+                .contains("a checkpoint and", "of log 000000-");
+        try (MachineCluster cluster = start(scratch);
+                TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
+            assertThat(IntegrityView.read(cluster.kafka()))
+                    .isEqualTo(new IntegrityState(2, false, null));
+            assertThat(objects.keys()).hasSize(OBJECTS);
+            for (String key : objects.keys()) {
+                assertThat(scratch.resolve("salvaged/drill/" + key))
+                        .hasBinaryContent(objects.get(key));
+            }
+            assertExportIsBounded(cluster, objects, export);
+            // The shards that were written after the export stay, so that they can be salvaged.
+            VerifyRunner verify = new VerifyRunner(cluster);
+            Awaitility.await("the audit")
+                    .atMost(TestServer.WAIT_MAX)
+                    .untilAsserted(() ->
+                            assertThat(verify.differences())
+                                    .allMatch(one -> one.startsWith("shard-uncounted")));
+        }
+    }
+
+    private static void assertExportIsBounded(
+            MachineCluster cluster, TestBucketClient objects, Path export) throws IOException {
+        String[] run = {"log", "export", "--to=" + export, cluster.option()};
+        String[] verify = {"recover", "--from=" + export, "--dry-run", cluster.option()};
+        BackupStore files =
+                ArchiveLocation.open(
+                        export.toString(), cluster.configuration(PeerRole.OPERATOR).load());
+        for (int round = 0; round < 2; round++) {
+            assertThat(LogBackup.logs(files).getFirst().generation()).isZero();
+            var _ = Commands.output("log", "checkpoint", cluster.option());
+            objects.put("after-checkpoint-" + round, 100);
+            assertThat(Commands.output(run)).contains("copying checkpoint");
+        }
+        assertThat(LogBackup.logs(files)).extracting(LogId::generation).containsExactly(0L, 2L);
+        assertThat(Commands.output(verify)).contains("of log 000002-");
+        RestorePlan plan = RestorePlanner.choose(files, null, LOG::info);
+        List<LoggedRecord> fromNewer = records(plan);
+        assertThat(fromNewer).doesNotHaveDuplicates();
+
+        // The older checkpoint and its steps lead to the same records.
+        Path log = export.resolve("logs/" + plan.backup().id());
+        Files.writeString(log.resolve(plan.backup().checkpoints().getFirst()), "damaged");
+        assertThat(Commands.output(1, verify)).contains("the plan does not need them");
+        List<LoggedRecord> fromOlder = records(RestorePlanner.choose(files, null, LOG::info));
+        fromOlder.removeIf(one ->
+                one.offset()
+                        < plan.startOffsets()
+                                .getOrDefault(
+                                        new TopicPartition(one.topic(), one.partition()), 0L));
+        assertThat(fromOlder).containsExactlyInAnyOrderElementsOf(fromNewer);
+
+        // An export whose end is unreadable, as after the destruction of a key, starts again.
+        Files.writeString(
+                log.resolve("steps/" + StepManifest.manifestName(plan.steps().getLast().number())),
+                "damaged");
+        assertThat(Commands.output(run)).contains("copying checkpoint");
+        assertThat(Commands.output(verify)).contains("a checkpoint and");
+    }
+
+    private static List<LoggedRecord> records(RestorePlan plan) throws IOException {
+        List<LoggedRecord> records = new ArrayList<>();
+        plan.readRecords(records::add);
+        return records;
+    }
+
+    private static MachineCluster start(Path scratch) throws Exception {
+        return MachineCluster.start(scratch.resolve("data"), 4, "log.checkpoints=true");
+    }
+
+    private static void loseLog(List<Disk> disks) throws IOException {
         for (Disk disk : disks) {
             DirectoryTree.delete(disk.log());
-            recover.add(disk.root().toString());
         }
-        assertThatThrownBy(() -> MachineCluster.start(scratch.resolve("data"), disks.size()))
-                .hasMessageContaining("log recover");
-        assertThat(Commands.output(recover.toArray(String[]::new)))
-                .contains("of log 000001-", "recovery point: ");
-        assertEpochsIncrease(disks);
+    }
+
+    private static String recover(int exitCode, List<Disk> disks, String... options) {
+        List<String> command = new ArrayList<>(List.of("recover"));
+        disks.forEach(disk -> command.add(disk.root().toString()));
+        command.addAll(List.of(options));
+        String output = Commands.output(exitCode, command.toArray(String[]::new));
+        LOG.info("{}", output);
+        return output;
     }
 
     /** Reads the checkpoint that the cluster wrote after its recovery. */

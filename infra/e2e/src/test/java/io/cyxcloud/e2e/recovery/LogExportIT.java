@@ -4,19 +4,34 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.cyxcloud.server.backup.BackupStore;
-import io.cyxcloud.server.backup.DirectoryBackupStore;
-import io.cyxcloud.server.backup.core.StepManifest;
-import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.backup.archive.core.SegmentName;
+import io.cyxcloud.backup.checkpoint.ExportSession;
+import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.CausalEndOffsets;
+import io.cyxcloud.backup.format.DirectoryBackupStore;
+import io.cyxcloud.backup.format.EncryptedBackupStore;
+import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.format.LogExport;
+import io.cyxcloud.backup.format.LogIdentity;
+import io.cyxcloud.backup.format.Offsets;
+import io.cyxcloud.backup.format.core.CheckpointManifest;
+import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.backup.format.core.StepManifest;
+import io.cyxcloud.backup.restore.LogRestore;
+import io.cyxcloud.backup.restore.RestorePlan;
+import io.cyxcloud.backup.restore.RestorePlanner;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.ingest.crypto.KeyProvider;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.KeyFile;
+import io.cyxcloud.ingest.keys.KeySet;
+import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.tools.archive.ArchiveLocation;
 import io.cyxcloud.tools.archive.BucketBackupStore;
-import io.cyxcloud.tools.archive.ExportSession;
-import io.cyxcloud.tools.restore.LogRestore;
-import io.cyxcloud.tools.restore.RestorePlan;
-import io.cyxcloud.tools.restore.RestorePlanner;
 import io.cyxcloud.tools.transfer.S3Bucket;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import java.io.IOException;
@@ -25,6 +40,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +55,7 @@ class LogExportIT {
 
     @TempDir private Path directory;
     private final TestCluster cluster;
+    private final List<String> notes = new ArrayList<>();
 
     LogExportIT(TestCluster cluster) {
         this.cluster = cluster;
@@ -66,17 +85,118 @@ class LogExportIT {
             RestorePlan plan = RestorePlanner.choose(archive, null, _ -> {});
             long[] read = {0};
             plan.readRecords(_ -> read[0]++);
-            assertThat(read[0]).isPositive().isEqualTo(steps.getLast().recordsSoFar());
+            assertThat(read[0])
+                    .isPositive()
+                    .isEqualTo(steps.stream().mapToLong(StepManifest::recordCount).sum());
             assertThat(
                             plan.backup()
                                     .files()
                                     .create("steps/" + StepManifest.manifestName(1), new byte[1]))
                     .isFalse();
-            assertThatThrownBy(() -> new LogRestore(kafka, _ -> {}).run(archive))
+            assertThatThrownBy(() ->
+                            new LogRestore(kafka, _ -> {})
+                                    .run(plan, plan::readRecords, List.of(archive)))
                     .hasMessageContaining("has the state of another log")
                     .hasMessageContaining("can only be restored into new brokers");
             checkFollowMode(bucket);
         }
+    }
+
+    @Test
+    void anExportOutlivesItsKeyVersionOrFails() throws Exception {
+        Path keyFile = directory.resolve("keys");
+        KeyProvider keys = FileKeyProvider.open(keyFile);
+        BackupStore target =
+                new EncryptedBackupStore(new DirectoryBackupStore(directory.resolve("to")), keys);
+        BackupStore nodes = backupWithCheckpoint();
+        BackupStore none = nodes.under("none/");
+        try (ExportSession following = session(nodes, target)) {
+            var _ = following.run(false);
+            rotate(keyFile, target);
+            var _ = following.run(true);
+        }
+        destroyRetired(keyFile, keys);
+        assertThat(RestorePlanner.choose(target, null, _ -> {}).loss()).isNull();
+
+        rotate(keyFile, target);
+        // The last step gets the current key, so that only the checkpoint becomes unreadable.
+        BackupStore steps =
+                RestorePlanner.choose(target, null, _ -> {}).backup().files().under("steps/");
+        try (LogExport export = new LogExport(cluster.kafka(), steps, true, _ -> {})) {
+            var _ = export.runAlways();
+        }
+        export(none, target);
+        assertThat(notes).anyMatch(note -> note.contains("unreadable without a retired key"));
+        destroyRetired(keyFile, keys);
+        assertThatThrownBy(() -> export(none, target))
+                .hasMessageContainingAll("was destroyed", "No checkpoint can be copied");
+        export(nodes, target);
+        assertThat(RestorePlanner.choose(target, null, _ -> {}).loss()).isNull();
+
+        assertThat(target.list("archive/")).isEmpty();
+        assertThat(RestorePlanner.choose(target, null, _ -> {}).startOffsets())
+                .containsEntry(new TopicPartition(Topics.ACCESS_LOG.name(), 0), 9L);
+    }
+
+    /** Returns a backup whose checkpoint has no rows, and whose access log is archived up to 9. */
+    private BackupStore backupWithCheckpoint() throws Exception {
+        BackupStore nodes = new DirectoryBackupStore(directory.resolve("nodes"));
+        try (Admin admin = Admin.create(cluster.kafka().with(Map.of()))) {
+            LogId id = new LogIdentity(cluster.kafka(), admin).current();
+            var ends = Offsets.byTopic(new CausalEndOffsets(admin).snapshot());
+            var _ =
+                    new LogBackup(nodes, id)
+                            .add(
+                                    new CheckpointManifest(
+                                            StepManifest.FORMAT,
+                                            1,
+                                            1,
+                                            1,
+                                            List.of(),
+                                            ends,
+                                            ends,
+                                            List.of(),
+                                            Map.of()));
+            // A damaged step makes the export start at the checkpoint, and skip the other tests'
+            // records.
+            var _ =
+                    new DirectoryBackupStore(directory.resolve("to"))
+                            .create(
+                                    "logs/" + id + "/steps/" + StepManifest.manifestName(1),
+                                    new byte[0]);
+        }
+        var _ =
+                nodes.create(
+                        "archive/cyx.access-log/0/" + new SegmentName(0, 0, 9, 1, "0".repeat(16)),
+                        new byte[1]);
+        return nodes;
+    }
+
+    private ExportSession session(BackupStore nodes, BackupStore target) throws Exception {
+        return new ExportSession(cluster.kafka(), nodes, target, _ -> {}, notes::add);
+    }
+
+    private void export(BackupStore nodes, BackupStore target) throws Exception {
+        try (ExportSession session = session(nodes, target)) {
+            var _ = session.run(false);
+        }
+    }
+
+    private static void rotate(Path keyFile, BackupStore target) throws IOException {
+        BackupStore before = target.withCurrentKeyOnly();
+        var _ =
+                KeyFile.change(
+                        keyFile,
+                        null,
+                        all -> all.rotate(KeySet.MASTER, System.currentTimeMillis()));
+        await().atMost(STEP_TIMEOUT).until(() -> !target.withCurrentKeyOnly().equals(before));
+    }
+
+    private static void destroyRetired(Path keyFile, KeyProvider keys) throws IOException {
+        long nowMs = System.currentTimeMillis();
+        String id = KeyFile.read(keyFile, null).retired(nowMs).getFirst().id();
+        var _ = KeyFile.change(keyFile, null, all -> all.destroy(id, nowMs));
+        await().atMost(STEP_TIMEOUT).until(() -> keys.isDestroyed(id));
     }
 
     /** Runs {@code log export --follow} until it is interrupted, as by Ctrl-C. */
@@ -102,7 +222,10 @@ class LogExportIT {
             export.interrupt();
             assertThat(export.join(STEP_TIMEOUT)).as("%s", output).isTrue();
         }
-        BackupStore followed = new DirectoryBackupStore(directory.resolve("followed"));
+        BackupStore followed =
+                ArchiveLocation.open(
+                        directory.resolve("followed").toString(),
+                        cluster.configuration(PeerRole.OPERATOR).load());
         assertThat(RestorePlanner.choose(followed, null, _ -> {}).steps()).hasSizeGreaterThan(1);
     }
 

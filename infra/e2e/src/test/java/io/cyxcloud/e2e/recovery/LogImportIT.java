@@ -3,6 +3,12 @@ package io.cyxcloud.e2e.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.DirectoryBackupStore;
+import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.format.LogExport;
+import io.cyxcloud.backup.format.SampleExport;
+import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.IntegrityView;
@@ -14,16 +20,10 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.placement.runtime.EventIds;
 import io.cyxcloud.placement.store.StoreKeys;
-import io.cyxcloud.server.backup.BackupStore;
-import io.cyxcloud.server.backup.DirectoryBackupStore;
-import io.cyxcloud.server.backup.LogBackup;
-import io.cyxcloud.server.backup.LogExport;
-import io.cyxcloud.server.backup.SampleExport;
-import io.cyxcloud.server.backup.core.LogId;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.testkit.cluster.TestBroker;
-import io.cyxcloud.tools.restore.LogRestore;
+import io.cyxcloud.tools.restore.LogRecovery;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -43,12 +43,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tests restores. Each test gets a new broker, as a restore requires. */
 @Tag("faults")
-@Tag("concurrent")
 class LogImportIT {
     private static final LogId LOG = new LogId(6, "old");
 
@@ -134,7 +132,7 @@ class LogImportIT {
                         throw new OperatorException("interrupted");
                     }
                 };
-        assertThatThrownBy(() -> new LogRestore(broker.kafka(), interrupt).run(root()))
+        assertThatThrownBy(() -> restore(root(), interrupt))
                 .hasMessageContaining("the restore failed: interrupted");
         assertThatThrownBy(() -> restore(root()))
                 .isInstanceOf(OperatorException.class)
@@ -142,13 +140,18 @@ class LogImportIT {
                 .hasMessageContaining("delete their data directories");
         try (BrokerLink link = new BrokerLink(broker.kafkaWithShortWait())) {
             assertThatThrownBy(link::awaitTopics)
-                    .hasMessageContaining("an import of the log has not finished");
+                    .hasMessageContaining("a recovery of the log has not finished");
         }
     }
 
-    private LogRestore.Result restore(BackupStore source) throws Exception {
-        Logger log = LoggerFactory.getLogger(LogImportIT.class);
-        return new LogRestore(broker.kafka(), log::info).run(source);
+    private LogRecovery.Report restore(BackupStore source) throws Exception {
+        return restore(source, LoggerFactory.getLogger(LogImportIT.class)::info);
+    }
+
+    private LogRecovery.Report restore(BackupStore source, Consumer<String> progress)
+            throws Exception {
+        return new LogRecovery(broker.kafka(), List.of(source), List.of(), null, false, progress)
+                .run(List.of());
     }
 
     private List<LoggedRecord> read(String topic, int index) {

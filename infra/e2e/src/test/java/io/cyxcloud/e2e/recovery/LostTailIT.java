@@ -19,7 +19,7 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SeparateRoles;
 import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
@@ -55,10 +55,9 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
 /**
  * The broker loses the end of some partitions. The cluster must delete no live data, raise an
- * alert, and recover with {@code cyxcloud log reconcile} (G4). The cases share one cluster.
+ * alert, and recover with {@code cyxcloud recover} (G4). The cases share one cluster.
  */
 @Tag("faults")
-@Tag("concurrent")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("NullAway.Init") // start() sets the fields
@@ -99,7 +98,7 @@ class LostTailIT {
     @Test
     @Order(1)
     void oldVersionsSurviveWhenTheObjectPartitionsLoseTheirOverwrites() throws Exception {
-        assertThat(run(0, "log", "reconcile")).contains("No loss was detected");
+        assertThat(run(0, "recover")).contains("No loss was detected");
         awaitCommitted(OBJECTS);
         var before = files.sizes("cyx.object-commands", "cyx.object-events", OBJECT_CHANGELOG);
         try (TestBucketClient objects = objects()) {
@@ -116,8 +115,9 @@ class LostTailIT {
                 .until(() -> lastTimestampMs() > overwrittenMs + HORIZON.toMillis() + 5_000);
         assertAllHave(OLD_BYTES);
         assertThat(run(1, "log", "export", "--to", data.resolve("export").toString()))
-                .contains("cyxcloud log reconcile");
-        assertThat(run(1, "log", "reconcile")).as("without a terminal").contains("--yes");
+                .contains("cyxcloud recover");
+        assertThat(run(1, "recover")).as("without a terminal").contains("--yes");
+        assertThat(run(0, "recover", "--dry-run")).contains("Plan: save the lost changes");
 
         reconcile();
         assertAllHave(OLD_BYTES);
@@ -258,17 +258,17 @@ class LostTailIT {
         }
         awaitAlert();
 
-        assertThat(run(1, "log", "reconcile", "--yes"))
+        assertThat(run(1, "recover", "--yes"))
                 .contains("the backup has records that cyx.object-commands");
-        assertThat(reconcile("--accept-loss")).contains("continuing from checkpoints/");
+        assertThat(reconcile("--accept-loss")).contains("continuing from checkpoint ");
         assertAllHave(OTHER_BYTES);
         run(0, "log", "checkpoint");
         // A replay completes all garbage collection that is due, which the cluster does in steps.
         await("the state to equal a replay").untilAsserted(this::assertStateEqualsReplay);
-        assertThat(status()).doesNotContain("cyxcloud log reconcile");
+        assertThat(status()).doesNotContain("cyxcloud recover");
         String export = data.resolve("export").toString();
         assertThat(run(0, "log", "export", "--to", export)).contains("copying checkpoint");
-        assertThat(Commands.output("log", "verify", "--from", export)).contains("a checkpoint");
+        assertThat(run(0, "recover", "--dry-run", "--from", export)).contains("a checkpoint");
     }
 
     private void assertIntegrityTopicIsTruncated(long interruptedAt) {
@@ -291,21 +291,22 @@ class LostTailIT {
     private void assertStateEqualsReplay() throws Exception {
         Path attempt = Files.createTempDirectory(report.getParent(), "replay");
         Path digests = attempt.resolve("digests.json");
-        Files.writeString(digests, run(0, "state", "digest", "--json"));
+        Files.writeString(digests, run(0, "log", "digest", "--json"));
         String output =
                 run(
                         0,
+                        "log",
                         "replay",
                         "--to",
                         digests.toString(),
                         "--into",
                         attempt.resolve("stores").toString(),
                         "--set",
-                        "placement.horizon=" + HORIZON.toSeconds() + "s",
+                        "history.window=" + HORIZON.toSeconds() + "s",
                         "--set",
                         "ingest.lease=30s",
                         "--set",
-                        "placement.unplacedRetention=40s");
+                        "metadata.unplacedRetention=40s");
         assertThat(output).contains("equal");
     }
 
@@ -318,10 +319,10 @@ class LostTailIT {
                 SeparateRoles.start(
                         data,
                         Layout.ofNodes(4, 1),
-                        "placement.horizon=" + HORIZON.toSeconds() + "s",
+                        "history.window=" + HORIZON.toSeconds() + "s",
                         "log.checkpoints=" + checkpoints,
                         "ingest.lease=30s",
-                        "placement.unplacedRetention=40s");
+                        "metadata.unplacedRetention=40s");
     }
 
     private String reconcile(String... options) {
@@ -330,11 +331,7 @@ class LostTailIT {
                         0,
                         Stream.concat(
                                         Stream.of(
-                                                "log",
-                                                "reconcile",
-                                                "--yes",
-                                                "--report",
-                                                report.toString()),
+                                                "recover", "--yes", "--report", report.toString()),
                                         Stream.of(options))
                                 .toArray(String[]::new));
         awaitHealthy();
@@ -343,7 +340,7 @@ class LostTailIT {
 
     private String awaitAlert() {
         return await("the alert")
-                .until(this::status, status -> status.contains("cyxcloud log reconcile"));
+                .until(this::status, status -> status.contains("cyxcloud recover"));
     }
 
     private void awaitHealthy() {
@@ -381,12 +378,7 @@ class LostTailIT {
     }
 
     private <T> void read(Topic<T> topic, EventTail.Sink<T> sink) {
-        EventTail<T> tail = new EventTail<>(kafka(), topic, EventTail.From.BEGINNING);
-        try {
-            tail.drain(sink);
-        } finally {
-            tail.closeIdle();
-        }
+        EventTail.readAll(kafka(), topic, sink);
     }
 
     private static void putAll(TestBucketClient objects, int sizeBytes) {

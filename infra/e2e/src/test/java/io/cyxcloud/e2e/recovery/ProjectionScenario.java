@@ -107,7 +107,7 @@ final class ProjectionScenario {
 
     /** Resets the tables while the projection is running. It must refill them. */
     void resetTables() {
-        assertThat(command("reset", "--data", data.toString())).contains("the tables are empty");
+        assertThat(command("--reset", "--data", data.toString())).contains("the tables are empty");
     }
 
     /**
@@ -132,7 +132,7 @@ final class ProjectionScenario {
         Awaitility.await("no lag")
                 .atMost(CATCH_UP_TIMEOUT)
                 .until(() ->
-                        command("lag", "--data", data.toString())
+                        command("--data", data.toString())
                                 .lines()
                                 .filter(line -> !line.startsWith("cyx.heartbeats"))
                                 .allMatch(line -> line.endsWith(" 0")));

@@ -3,14 +3,16 @@ package io.cyxcloud.e2e.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.cyxcloud.server.clusterfiles.ClusterFiles;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.backup.checkpoint.ExportSession;
+import io.cyxcloud.backup.files.ClusterFiles;
+import io.cyxcloud.e2e.support.AttributedObjects;
+import io.cyxcloud.events.object.AttributePath;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestCluster;
-import io.cyxcloud.tools.archive.ExportSession;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +45,7 @@ import software.amazon.awssdk.services.s3.model.ObjectVersion;
 @ExtendWith(SharedCluster.class)
 class SalvageIT {
     private static final String BUCKET = "salvaged";
+    private static final String ATTRIBUTED = "salvaged-attributes";
     private static final String FORK = "salvaged-fork";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int PART = 5 << 20;
@@ -55,15 +59,22 @@ class SalvageIT {
     private final TestCluster cluster;
     private final Path data;
     private final S3AsyncClient s3;
+    private final AttributedObjects attributed;
 
-    SalvageIT(TestCluster cluster, S3AsyncClient s3) {
+    SalvageIT(TestCluster cluster, S3AsyncClient s3) throws Exception {
         this.cluster = cluster;
         this.data = cluster.directory();
         this.s3 = s3;
+        this.attributed = new AttributedObjects(cluster);
+    }
+
+    @AfterEach
+    void close() {
+        attributed.close();
     }
 
     @Test
-    void salvagesBucketFromDisks() throws Exception {
+    void salvagesBucketFromDisks(@TempDir Path secrets) throws Exception {
         s3.createBucket(b -> b.bucket(BUCKET)).join();
         byte[] old = put("twice");
         byte[] now = put("twice");
@@ -71,7 +82,11 @@ class SalvageIT {
         copyRange("in parts", "copied", 100, PART + 100);
         List<byte[]> small = putSmall();
         Map<String, byte[]> forked = putAndFork();
+        var samples = attributed.create(ATTRIBUTED);
         copyDisksWithBackup();
+        attributed.delete(ATTRIBUTED);
+        Path customerKey =
+                Files.writeString(secrets.resolve("key"), AttributedObjects.CUSTOMER_KEY);
         List<String> keys = new ArrayList<>(List.of("twice", "in parts", "copied"));
         IntStream.range(0, SMALL_OBJECTS).forEach(i -> keys.add(i + ""));
         s3.deleteObjects(b ->
@@ -94,6 +109,10 @@ class SalvageIT {
                         "s3://",
                         "--bucket",
                         BUCKET,
+                        "--bucket",
+                        ATTRIBUTED,
+                        "--customer-key",
+                        customerKey.toString(),
                         "--versions",
                         "--key-file",
                         cluster.secrets().keyFile().toString(),
@@ -102,7 +121,8 @@ class SalvageIT {
         assertThat(output)
                 .contains(
                         "%d versions of %d objects recovered"
-                                .formatted(4 + SMALL_OBJECTS, 3 + SMALL_OBJECTS));
+                                .formatted(7 + SMALL_OBJECTS, 6 + SMALL_OBJECTS));
+        attributed.assertCarried(AttributePath.SALVAGE, samples, ATTRIBUTED);
         for (int i = 0; i < SMALL_OBJECTS; i++) {
             ResponseBytes<GetObjectResponse> restored = get(i + "", null);
             assertThat(restored.asByteArrayUnsafe()).as("%d", i).isEqualTo(small.get(i));

@@ -3,6 +3,9 @@ package io.cyxcloud.e2e.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.backup.checkpoint.CheckpointContext;
+import io.cyxcloud.backup.checkpoint.CheckpointLoop;
+import io.cyxcloud.backup.files.ClusterFiles;
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.LogReader;
@@ -10,12 +13,9 @@ import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.projection.LocalPostgres;
 import io.cyxcloud.placement.server.PlacementService;
 import io.cyxcloud.placement.store.LiveRows;
-import io.cyxcloud.server.checkpoint.CheckpointContext;
-import io.cyxcloud.server.checkpoint.CheckpointLoop;
-import io.cyxcloud.server.clusterfiles.ClusterFiles;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.ProcessContext;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.MachineCluster;
@@ -44,7 +44,6 @@ import picocli.CommandLine;
  * the same listings and the same bytes.
  */
 @Tag("faults")
-@Tag("concurrent")
 class StateLossIT {
     @Test
     void stateStoresAreRebuiltFromTheLog(@TempDir Path directory) throws Exception {
@@ -66,7 +65,7 @@ class StateLossIT {
             Instant then = Instant.EPOCH;
             for (int i = 0; i < 60; i++) {
                 if (i == 30) {
-                    digestsThen = stdout("state", "digest", "--json", "--data", data.toString());
+                    digestsThen = stdout("log", "digest", "--json", "--data", data.toString());
                     then = Instant.now();
                     Instant last = then.plusMillis(1);
                     Awaitility.await().until(() -> Instant.now().isAfter(last));
@@ -114,7 +113,7 @@ class StateLossIT {
 
     /** Runs a checkpoint leader only now, because its files would change the digests above. */
     private static void truncateLog(MachineCluster cluster, Path sortDir) throws Exception {
-        CyxConfig config = cluster.configuration(PeerRole.PLACEMENT).load();
+        CyxConfig config = cluster.configuration(PeerRole.METADATA).load();
         try (ProcessContext process = ProcessContext.connect(config, true, _ -> {});
                 ClusterFiles files = ClusterFiles.open(config, process, process.metadata(config));
                 CheckpointLoop _ =
@@ -147,13 +146,14 @@ class StateLossIT {
     private static void assertReplayMatchesLiveState(Path data, Path directory) throws IOException {
         Path digests = directory.resolve("digests.json");
         StringWriter live = new StringWriter();
-        assertThat(Commands.run(live, "state", "digest", "--json", "--data", data.toString()))
+        assertThat(Commands.run(live, "log", "digest", "--json", "--data", data.toString()))
                 .isZero();
         Files.writeString(digests, live.toString());
         StringWriter replayed = new StringWriter();
         assertThat(
                         Commands.run(
                                 replayed,
+                                "log",
                                 "replay",
                                 "--to",
                                 digests.toString(),
@@ -185,6 +185,7 @@ class StateLossIT {
             Path data, Path directory, Instant then, String digestsThen) throws IOException {
         String replayed =
                 stdout(
+                        "log",
                         "replay",
                         "--to",
                         then.toString(),

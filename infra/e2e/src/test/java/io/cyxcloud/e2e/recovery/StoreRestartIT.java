@@ -131,7 +131,7 @@ class StoreRestartIT {
         // A standby without local state waits for a checkpoint, instead of starting empty.
         Instance second = new Instance("second");
         await("the standby to report its delay")
-                .until(() -> second.stores.delay().orElse("").contains("the nodes are down"));
+                .until(() -> second.stores.delay().orElse("").contains("the disks are down"));
         checkpoints = checkpoint();
         await("the standby to load the checkpoint").until(() -> second.holds("a secret"));
 
@@ -209,7 +209,7 @@ class StoreRestartIT {
 
     private static List<CheckpointSource.Image> nodesDown(String store, int partition)
             throws IOException {
-        throw new IOException("the nodes are down, so %s-%d waits".formatted(store, partition));
+        throw new IOException("the disks are down, so %s-%d waits".formatted(store, partition));
     }
 
     private static ConditionFactory await(String condition) {

@@ -3,20 +3,21 @@ package io.cyxcloud.e2e.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.admin.HttpAdminClient;
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.identity.PolicyApi;
+import io.cyxcloud.admin.identity.UserApi;
 import io.cyxcloud.events.identity.EntityKind;
+import io.cyxcloud.jobs.migration.BucketMigration;
+import io.cyxcloud.jobs.migration.RunLedger;
+import io.cyxcloud.jobs.migration.core.MigrationProgress;
+import io.cyxcloud.jobs.migration.core.RunMode;
+import io.cyxcloud.jobs.s3client.http.RawS3Client;
+import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.auth.core.RequestSigner;
+import io.cyxcloud.s3.object.AttributeValue;
 import io.cyxcloud.s3.request.ImportHeaders;
-import io.cyxcloud.server.admin.HttpAdminClient;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.identity.PolicyApi;
-import io.cyxcloud.server.admin.identity.UserApi;
-import io.cyxcloud.server.migration.BucketMigration;
-import io.cyxcloud.server.migration.RunLedger;
-import io.cyxcloud.server.migration.core.MigrationProgress;
-import io.cyxcloud.server.migration.core.RunMode;
-import io.cyxcloud.server.pki.RootCredentials;
-import io.cyxcloud.server.s3client.http.RawS3Client;
-import io.cyxcloud.server.s3client.http.S3Request;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
@@ -124,6 +125,23 @@ class ImportIT {
             }
             allow(admin, name, "cyx:ImportObject");
             awaitSuccess(s3, imported("PUT", name, "none"));
+
+            S3Request value =
+                    S3Request.of("GET", name, "k")
+                            .with("attributes", "")
+                            .withHeaders(Map.of("x-amz-object-attributes", AttributeValue.NAME));
+            assertThat(s3.readXml(value).childText(AttributeValue.NAME)).isNotEmpty();
+            for (String part : List.of("Tagging", "Acl", "Retention", "LegalHold")) {
+                var _ =
+                        s3.call(
+                                S3Request.of("PUT", name, "").with("policy", ""),
+                                policy.replace("Allow", "Deny")
+                                        .replace("cyx:ImportObject", "s3:GetObject" + part)
+                                        .getBytes(StandardCharsets.UTF_8));
+                assertThatThrownBy(() -> s3.read(value))
+                        .as("the attribute value without %s", part)
+                        .hasMessageContaining("AccessDenied");
+            }
         }
     }
 

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.api.Metadata;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
@@ -167,7 +167,7 @@ class LifecycleIT {
 
     /** Returns the class of the first chunk of each object. */
     private List<String> storedClasses(TestCluster cluster) throws Exception {
-        CyxConfig config = cluster.configuration(PeerRole.PLACEMENT).load();
+        CyxConfig config = cluster.configuration(PeerRole.METADATA).load();
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
             Metadata metadata = context.metadata(config);
             BucketId id = metadata.bucket(bucket).orElseThrow().bucket();

@@ -11,7 +11,6 @@ import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.UploadPart;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
@@ -23,8 +22,9 @@ import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.placement.client.RemoteMetadata;
-import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.MachineCluster;
 import java.io.IOException;
@@ -59,7 +59,6 @@ import software.amazon.awssdk.services.s3.model.Part;
  * use S3. Those parts have no shards, so the test cannot share a cluster.
  */
 @Tag("faults")
-@Tag("concurrent")
 @Tag("long")
 class ManyPartsIT {
     private static final String BUCKET = "many-parts";
@@ -158,7 +157,7 @@ class ManyPartsIT {
                         gateway.tls().certificate(),
                         gateway.tls().key(),
                         gateway.tls().authority());
-        var endpoint = QueryEndpoint.parse(gateway.placement().query());
+        var endpoint = QueryEndpoint.parse(gateway.metadata().query());
         try (EventLog log = new EventLog(cluster.kafka(), "it", EventLog.Limits.LOW_LATENCY);
                 ExecutorService senders = Executors.newFixedThreadPool(CONCURRENCY)) {
             Metadata metadata = RemoteMetadata.connect(List.of(endpoint), tls, log, CALL_TIMEOUT);

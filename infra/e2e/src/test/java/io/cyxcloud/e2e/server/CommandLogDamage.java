@@ -2,8 +2,8 @@ package io.cyxcloud.e2e.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.server.broker.JournalFile;
-import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.kafka.broker.JournalFile;
+import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.testkit.FileDamage;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.json.Json;
-import io.cyxcloud.server.context.CloseableStack;
+import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,26 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.cyxcloud.e2e.support.ShortLivedJvmFlags;
+import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.reconcile.LogReconciliation;
+import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.server.PlacementService;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.machine.core.PortBlock;
-import io.cyxcloud.server.machine.disk.Disk;
-import io.cyxcloud.server.machine.run.Machine;
-import io.cyxcloud.server.machine.run.MachineOptions;
-import io.cyxcloud.server.machine.run.Recovery;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.server.machine.Machine;
+import io.cyxcloud.server.machine.MachineOptions;
+import io.cyxcloud.server.machine.Recovery;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.FileDamage;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestInstallation;
 import io.cyxcloud.testkit.cluster.TestPorts;
 import io.cyxcloud.testkit.cluster.TestServer;
-import io.cyxcloud.tools.reconcile.LogReconciliation;
-import io.cyxcloud.tools.restore.NodeBackup;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,39 +33,20 @@ import org.apache.kafka.common.record.DefaultRecordBatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
 /**
  * A server's only log replica is damaged. The backup and the replica together have it all (G12).
  */
 @Tag("faults")
-@Tag("concurrent")
 class DamagedLogIT {
     private static final String BUCKET = "damaged";
 
     @Test
     void recoveryKeepsTheWritesAfterTheBackup(@TempDir Path directory) throws Exception {
-        int port = TestPorts.next(1 + PortBlock.SIZE);
-        List<String> options =
-                List.of(
-                        "--address=127.0.0.1",
-                        "--port=" + port,
-                        "--set=server.firstPort=" + (port + 1),
-                        "--set=log.backupEvery=1h");
-        Path launcher = TestInstallation.create(directory.resolve("installation"));
-        var root =
-                StaticCredentialsProvider.create(
-                        AwsBasicCredentials.create(
-                                TestServer.ROOT.accessKey(), TestServer.ROOT.secret()));
-        try (var server =
-                        new TestServer(
-                                List.of(launcher.toString()),
-                                ShortLivedJvmFlags.FLAGS,
-                                directory.resolve("m1"));
-                var objects =
-                        new TestBucketClient(
-                                URI.create("http://127.0.0.1:" + port), root, BUCKET, 10)) {
+        try (var server = new TestServer(directory.resolve("m1"));
+                var objects = server.client(BUCKET)) {
+            List<String> options = new ArrayList<>(server.loopbackOptions());
+            options.add("--set=log.backupEvery=1h");
             server.addDisks(1);
             Path disk = server.disks().getFirst();
             server.start(options);
@@ -91,18 +68,21 @@ class DamagedLogIT {
 
             server.start(options);
             await().atMost(TestServer.WAIT_MAX)
-                    .until(server::output, output -> output.contains("log recover --damaged"));
+                    .until(server::output, output -> output.contains("cyxcloud recover --damaged"));
             server.kill();
-            abandonRecovery(disk, port);
+            abandonRecovery(disk, TestPorts.next());
             server.start(options);
             assertThat(server.awaitExitCode()).isNotZero();
-            assertThat(server.output()).contains("has not finished", "log recover --damaged");
+            assertThat(server.output()).contains("has not finished", "cyxcloud recover --damaged");
 
-            TestServer.Result recovery = server.run("log", "recover", "--damaged", disk.toString());
+            TestServer.Result recovery =
+                    server.run("recover", "--yes", "--damaged", disk.toString());
             TestServer.report(recovery.toString());
 
             assertThat(recovery.exitCode()).isZero();
-            assertThat(recovery.output()).contains("no record is missing");
+            assertThat(recovery.output())
+                    .contains("no record is missing")
+                    .doesNotContain("set-aside-3");
             assertThat(recovery.errors()).doesNotContainPattern("ERROR.*set-aside");
             server.start(options);
             server.awaitReady();
@@ -132,14 +112,21 @@ class DamagedLogIT {
             var _ = cluster.awaitRound("after the checkpoint");
             cluster.killAll();
 
-            List<String> command = new ArrayList<>(List.of("log", "recover", "--damaged"));
+            List<String> command = new ArrayList<>(List.of("recover", "--yes", "--damaged"));
             cluster.machines()
                     .forEach(one -> command.add(one.server().disks().getFirst().toString()));
             TestServer.report(first.output(command.toArray(String[]::new)));
 
-            for (ServerCluster.Machine machine : cluster.machines()) {
-                machine.start();
-            }
+            // A machine that starts first learns of the recovery too late, and asks for a restart.
+            ServerCluster.Machine early = cluster.machines().getLast();
+            early.start();
+            await().atMost(TestServer.WAIT_MAX)
+                    .until(early.server()::output, output -> output.contains("metrics on"));
+            cluster.machines().getFirst().start();
+            assertThat(early.server().awaitExitCode()).isNotZero();
+            assertThat(early.server().output()).contains("Start this server again");
+            early.start();
+            cluster.machines().get(1).start();
             cluster.machines().forEach(cluster::admit);
             var _ = cluster.awaitRound("recovered");
             var _ = cluster.awaitHealthy(3);
@@ -153,7 +140,7 @@ class DamagedLogIT {
     private static void abandonRecovery(Path disk, int port) throws Exception {
         ConfigLoader settings =
                 new ConfigLoader()
-                        .flags(List.of("server.address=127.0.0.1", "gateway.port=" + port));
+                        .flags(List.of("machine.address=127.0.0.1", "gateway.port=" + port));
         try (Machine machine =
                 Machine.open(
                         MachineOptions.of(settings, List.of(disk)),
@@ -174,7 +161,7 @@ class DamagedLogIT {
                 .until(server::output, output -> output.contains("its journal is damaged"));
         server.kill();
 
-        assertThat(server.output("log", "recover", "--damaged", disk.toString()))
+        assertThat(server.output("recover", "--yes", "--damaged", disk.toString()))
                 .contains("there was no backup", "any records from offset");
         server.start(options);
         server.awaitReady();
@@ -205,9 +192,9 @@ class DamagedLogIT {
         await().atMost(TestServer.WAIT_MAX)
                 .untilAsserted(() ->
                         assertThat(server.run("status").output())
-                                .contains("UNAVAILABLE", "log reconcile"));
+                                .contains("UNAVAILABLE", "cyxcloud recover"));
         Path report = server.disks().getFirst().resolveSibling("lost.jsonl");
-        var _ = server.output("log", "reconcile", "--yes", "--report=" + report);
+        var _ = server.output("recover", "--yes", "--report=" + report);
         server.awaitReady();
     }
 

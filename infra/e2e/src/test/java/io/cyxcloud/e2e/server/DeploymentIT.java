@@ -3,7 +3,7 @@ package io.cyxcloud.e2e.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.e2e.support.Shell;
-import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import io.cyxcloud.testkit.cluster.TestServer;

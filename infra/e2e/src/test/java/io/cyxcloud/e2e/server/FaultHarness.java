@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /**
- * Injects one {@link Fault} after another into real servers under load (D445). After each, the
- * cluster must heal without an operator, have every acknowledged write, and have been linearizable.
- * The seed repeats the faults and their victims, but not the timing. For one thread.
+ * Injects one {@link Fault} after another into real servers under load. After each, the cluster
+ * must heal without an operator, have every acknowledged write, and have been linearizable. The
+ * seed repeats the faults and their victims, but not the timing. For one thread.
  */
 final class FaultHarness implements AutoCloseable {
     private static final Duration STATUS_MAX = Duration.ofSeconds(5);
@@ -63,18 +63,20 @@ final class FaultHarness implements AutoCloseable {
         }
         cluster.machines().forEach(cluster::admit);
         var _ = cluster.awaitHealthy(layout.diskCount());
-        cluster.startLoad(random.nextLong());
-        registers =
-                new RegisterLoad(
-                        cluster.machines().stream().map(this::gateway).toList(),
-                        ServerCluster.BUCKET,
-                        random.nextLong());
+
         // A checkpoint from before the others joined does not survive the first machine.
         var _ =
                 cluster.awaitStatus(status ->
                         assertThat(status.at("/encoding/bytesLeft").asLong(-1))
                                 .as("bytes to re-encode")
                                 .isZero());
+        cluster.sampleReadBacks();
+        cluster.startLoad(random.nextLong());
+        registers =
+                new RegisterLoad(
+                        cluster.machines().stream().map(this::gateway).toList(),
+                        ServerCluster.BUCKET,
+                        random.nextLong());
     }
 
     /** Returns random faults. None repeats before all that apply to the layout have occurred. */
@@ -129,7 +131,10 @@ final class FaultHarness implements AutoCloseable {
         health.awaitIntactShards();
     }
 
-    /** Stops the load and checks it once more. Only the long profile asserts the times (D446). */
+    /**
+     * Stops the load and checks it once more. Only the long profile asserts the times, because
+     * servers that share a few cores stall without any fault.
+     */
     void finish() throws Exception {
         registers().check();
         cluster.finish();

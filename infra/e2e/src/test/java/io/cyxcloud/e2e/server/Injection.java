@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.e2e.server.ServerCluster.Machine;
 import io.cyxcloud.e2e.support.Shell;
-import io.cyxcloud.server.broker.JournalFile;
-import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.kafka.broker.JournalFile;
+import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.testkit.FileDamage;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.io.IOException;

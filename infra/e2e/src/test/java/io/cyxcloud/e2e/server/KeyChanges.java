@@ -2,11 +2,11 @@ package io.cyxcloud.e2e.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.admin.HttpAdminClient;
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.identity.UserApi;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.s3.auth.core.RequestSigner;
-import io.cyxcloud.server.admin.HttpAdminClient;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.identity.UserApi;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.io.IOException;

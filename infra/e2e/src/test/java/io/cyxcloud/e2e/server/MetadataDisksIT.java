@@ -3,15 +3,10 @@ package io.cyxcloud.e2e.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.cyxcloud.e2e.support.ShortLivedJvmFlags;
-import io.cyxcloud.server.machine.core.PortBlock;
-import io.cyxcloud.server.machine.disk.Disk;
-import io.cyxcloud.server.machine.run.MachineOptions;
+import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.server.machine.MachineOptions;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-import io.cyxcloud.testkit.cluster.TestInstallation;
-import io.cyxcloud.testkit.cluster.TestPorts;
 import io.cyxcloud.testkit.cluster.TestServer;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,8 +16,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
 /** A server with three disks gets three metadata directories. */
 @Tag("faults")
@@ -32,23 +25,10 @@ class MetadataDisksIT {
 
     @Test
     void theLogAndTheStateMoveAndSurviveALoss(@TempDir Path directory) throws Exception {
-        int port = TestPorts.next(1 + PortBlock.SIZE);
-        List<String> options = new ArrayList<>(List.of("--address=127.0.0.1", "--port=" + port));
-        options.add("--set=server.firstPort=" + (port + 1));
         List<Path> ssds = MachineOptions.disksIn(directory.resolve("ssd"), 3);
-        Path launcher = TestInstallation.create(directory.resolve("installation"));
-        var root =
-                StaticCredentialsProvider.create(
-                        AwsBasicCredentials.create(
-                                TestServer.ROOT.accessKey(), TestServer.ROOT.secret()));
-        try (var server =
-                        new TestServer(
-                                List.of(launcher.toString()),
-                                ShortLivedJvmFlags.FLAGS,
-                                directory.resolve("m1"));
-                var objects =
-                        new TestBucketClient(
-                                URI.create("http://127.0.0.1:" + port), root, BUCKET, 10)) {
+        try (var server = new TestServer(directory.resolve("m1"));
+                var objects = server.client(BUCKET)) {
+            List<String> options = new ArrayList<>(server.loopbackOptions());
             assertThat(server.run("doctor").output())
                     .contains("no server of this user runs")
                     .doesNotContain("certificate");
@@ -64,7 +44,7 @@ class MetadataDisksIT {
             server.awaitReady();
             objects.put("erased", OBJECT_BYTES);
             awaitStatus(server, "HEALTHY", "in sync on m1-d4, m1-d5, m1-d6", "any 1 disk");
-            var _ = server.output("object", "erase", BUCKET, "erased", "--yes", "--now", "--wait");
+            var _ = server.output("object", "purge", BUCKET, "erased", "--yes", "--now", "--wait");
             for (Path path : server.disks()) {
                 assertThat(Disk.in(path).orElseThrow().log()).doesNotExist();
                 assertThat(Disk.in(path).orElseThrow().state()).doesNotExist();
@@ -80,7 +60,7 @@ class MetadataDisksIT {
             var _ = server.output("machine", "drain", "m1-d5");
             server.stop();
 
-            List<String> recover = new ArrayList<>(List.of("log", "recover", "--damaged"));
+            List<String> recover = new ArrayList<>(List.of("recover", "--yes", "--damaged"));
             Stream.concat(server.disks().stream(), ssds.stream().limit(2))
                     .forEach(path -> recover.add(path.toString()));
             var _ = server.output(recover.toArray(String[]::new));

@@ -31,7 +31,7 @@ class RandomFaultsIT {
                                     .toList()
                             : List.of(faults.split(","));
             harness.start();
-            harness.cluster().sampleReadBacks();
+
             boolean isAudited = false;
             for (String item : items) {
                 String[] parts = item.split("@", 2);

@@ -36,20 +36,13 @@ final class ServerCluster implements AutoCloseable {
             Stream.of(
                             "ingest.packAfter=5s",
                             "ingest.packEvery=5s",
-                            "placement.drainMin=5s",
+                            "metadata.drainMin=5s",
                             "repair.throttleFloorPercent=100",
                             "repair.reencodeAfter=2s",
                             "repair.reencodeKeepOld=2s",
                             "repair.reencodeBytesPerHour=1000GB")
                     .flatMap(setting -> Stream.of("--set", setting))
                     .toList();
-
-    /** For several servers that have just started and share two cores. */
-    private static final List<String> QUICK_START =
-            List.of(
-                    "-XX:TieredStopAtLevel=1",
-                    "-XX:+UnlockDiagnosticVMOptions",
-                    "-XX:-BytecodeVerificationRemote");
 
     private static final int SAMPLE_SIZE = 60;
     private static final long LAST_BYTES_TO_ENCODE = 32L << 20;
@@ -67,8 +60,7 @@ final class ServerCluster implements AutoCloseable {
         private Machine(List<String> wrapper, List<String> javaFlags) throws IOException {
             List<String> command = new ArrayList<>(wrapper);
             // Unlike 'ip netns exec', nsenter leaves the control groups visible.
-            command.addAll(
-                    List.of("nsenter", "--net=/run/netns/" + namespace, launcher.toString()));
+            command.addAll(List.of("nsenter", "--net=/run/netns/" + namespace));
             server =
                     new TestServer(
                             command, javaFlags, directory.resolve("m" + (machines.size() + 1)));
@@ -112,7 +104,7 @@ final class ServerCluster implements AutoCloseable {
     private final Path directory;
     private final List<String> settings;
     private final boolean onImages;
-    private final Path launcher;
+
     private final MachineNetwork network;
     private final List<Machine> machines = new ArrayList<>();
     private final List<Machine> serving = new ArrayList<>();
@@ -132,7 +124,7 @@ final class ServerCluster implements AutoCloseable {
         this.settings = settings;
         this.onImages = onImages;
         this.directory = directory;
-        this.launcher = TestInstallation.create(directory.resolve("installation"));
+
         this.network = new MachineNetwork();
     }
 
@@ -175,12 +167,12 @@ final class ServerCluster implements AutoCloseable {
 
     /** Starts the first machine. */
     Machine found(int diskCount) throws IOException {
-        return found(add(diskCount, List.of(), QUICK_START));
+        return found(add(diskCount, List.of(), TestInstallation.SHORT_LIVED));
     }
 
     /** Starts the first machine, and slows down its disks' flushes once it is healthy. */
     Machine foundOnSlowDisks(int diskCount, int flushMs) throws IOException, InterruptedException {
-        Machine first = add(diskCount, List.of(), QUICK_START);
+        Machine first = add(diskCount, List.of(), TestInstallation.SHORT_LIVED);
         for (DiskImage image : first.images) {
             image.remountWithDelay();
         }
@@ -216,7 +208,7 @@ final class ServerCluster implements AutoCloseable {
     /** Starts a new machine with a token, and returns at once. */
     Machine join(int diskCount) throws IOException, InterruptedException {
         String token = anyServer().output("join-token").strip();
-        Machine joining = add(diskCount, List.of(), QUICK_START);
+        Machine joining = add(diskCount, List.of(), TestInstallation.SHORT_LIVED);
         joining.start("--join", token);
         return joining;
     }
@@ -225,7 +217,7 @@ final class ServerCluster implements AutoCloseable {
         return Objects.requireNonNull(load);
     }
 
-    /** Keeps a long run from reading all old objects after each fault. {@link #finish} does. */
+    /** Keeps a run from reading all old objects after each fault. {@link #finish} does. */
     void sampleReadBacks() {
         sampleSize = SAMPLE_SIZE;
     }
@@ -284,7 +276,7 @@ final class ServerCluster implements AutoCloseable {
             assertThat(status.path("state").asText())
                     .as("%s", status.path("reasons"))
                     .isEqualTo("healthy");
-            assertThat(status.path("nodes").findValuesAsText("health"))
+            assertThat(status.path("disks").findValuesAsText("health"))
                     .filteredOn(health -> !health.equals("offline"))
                     .hasSize(diskCount)
                     .containsOnly("healthy");
@@ -293,7 +285,7 @@ final class ServerCluster implements AutoCloseable {
             assertThat(log.path("replicas").size()).as("%s", log).isEqualTo(Math.min(3, diskCount));
             assertThat(log.path("inSync").asInt()).as("%s", log).isEqualTo(Math.min(3, diskCount));
             assertThat(log.findValuesAsText("voter")).as("%s", log).containsOnly("true");
-            assertThat(log.path("hostLoss").asText())
+            assertThat(log.path("machineLoss").asText())
                     .as("%s", log)
                     .isEqualTo(
                             switch (serving.size()) {

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.e2e.server.ServerCluster.Machine;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -70,7 +70,7 @@ class ServerDisksIT {
     private static void awaitFailed(ServerCluster cluster, String node) throws Exception {
         var _ =
                 cluster.awaitStatus(status -> {
-                    for (JsonNode one : status.path("nodes")) {
+                    for (JsonNode one : status.path("disks")) {
                         if (one.path("id").asText().equals(node)) {
                             assertThat(one.path("health").asText())
                                     .as(node)

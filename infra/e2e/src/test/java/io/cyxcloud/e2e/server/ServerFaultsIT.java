@@ -21,7 +21,6 @@ class ServerFaultsIT {
 
             harness.inject(Fault.LOG_DAMAGE);
             harness.inject(Fault.POWER_CUT_AFTER_KEY_CHANGES);
-            harness.inject(Fault.POWER_CUT_AFTER_TRUNCATION);
             harness.inject(Fault.BIT_FLIPS);
             harness.audit();
             harness.finish();

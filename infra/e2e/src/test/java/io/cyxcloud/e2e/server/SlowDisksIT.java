@@ -15,8 +15,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
 /** Counts the device flushes of a server on four disks that flush as slowly as hard disks. */
 @Tag("faults")
@@ -29,12 +27,7 @@ class SlowDisksIT {
         try (ServerCluster cluster = ServerCluster.onImages(directory)) {
             ServerCluster.Machine machine = cluster.foundOnSlowDisks(4, FLUSH_MS);
             List<Path> disks = machine.server().disks();
-            var root =
-                    StaticCredentialsProvider.create(
-                            AwsBasicCredentials.create(
-                                    TestServer.ROOT.accessKey(), TestServer.ROOT.secret()));
-            try (var s3 =
-                    new TestBucketClient(machine.endpoint(), root, ServerCluster.BUCKET, 10)) {
+            try (var s3 = TestServer.client(machine.endpoint(), ServerCluster.BUCKET, 10)) {
                 var _ = medianFlushes(s3, disks, 32 << 10); // a warm-up
                 // An inline object has no shards, so these are the syncs of the three log replicas.
                 assertThat(medianFlushes(s3, disks, 4 << 10)).isBetween(3.0, 9.0);

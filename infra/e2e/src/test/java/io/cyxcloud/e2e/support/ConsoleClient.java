@@ -3,9 +3,9 @@ package io.cyxcloud.e2e.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.events.json.Json;
-import io.cyxcloud.server.admin.api.Endpoint;
-import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.testkit.cluster.MachineCluster;
 import java.io.IOException;
 import java.io.InputStream;

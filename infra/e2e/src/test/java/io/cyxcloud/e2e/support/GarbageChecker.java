@@ -127,11 +127,6 @@ public final class GarbageChecker {
     }
 
     private <T> void each(Topic<T> topic, Consumer<T> sink) {
-        EventTail<T> tail = new EventTail<>(log, topic, EventTail.From.BEGINNING);
-        try {
-            tail.drain((_, _, event) -> sink.accept(event));
-        } finally {
-            tail.closeIdle();
-        }
+        EventTail.readAll(log, topic, (_, _, event) -> sink.accept(event));
     }
 }

@@ -3,7 +3,7 @@ package io.cyxcloud.e2e.support;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.server.config.sections.IngestSection;
+import io.cyxcloud.runtime.config.sections.IngestSection;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.MachineCluster;
 import java.io.IOException;

@@ -59,7 +59,7 @@ public final class VerifyRunner {
                         ? " " + line.get("stream").asText() + "/" + line.get("chunk").asInt()
                         : "";
         String shard = line.has("shard") ? "/" + line.get("shard").asInt() : "";
-        String node = line.has("node") ? " on " + line.get("node").asText() : "";
+        String node = line.has("disk") ? " on " + line.get("node").asText() : "";
         return line.get("kind").asText() + chunk + shard + node;
     }
 }

@@ -2,7 +2,7 @@ package io.cyxcloud.e2e.support;
 
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topic;
-import io.cyxcloud.server.broker.TopicDefinition;
+import io.cyxcloud.runtime.log.TopicDefinition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

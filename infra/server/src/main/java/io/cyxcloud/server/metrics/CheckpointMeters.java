@@ -1,6 +1,8 @@
 package io.cyxcloud.server.metrics;
 
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
+import io.cyxcloud.runtime.metrics.MeterGroup;
+import io.cyxcloud.runtime.metrics.Metric;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;

@@ -2,9 +2,12 @@ package io.cyxcloud.server.metrics;
 
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.ingest.DataPath;
+import io.cyxcloud.jobs.packing.PackerCounts;
+import io.cyxcloud.runtime.metrics.MeterFamily;
+import io.cyxcloud.runtime.metrics.MeterGroup;
+import io.cyxcloud.runtime.metrics.Metric;
 import io.cyxcloud.s3.S3Gateway;
 import io.cyxcloud.s3.logging.AccessLog;
-import io.cyxcloud.s3.packing.PackerCounts;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.request.RequestListener;
 import io.micrometer.core.instrument.Counter;

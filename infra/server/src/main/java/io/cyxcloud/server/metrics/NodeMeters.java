@@ -1,6 +1,9 @@
 package io.cyxcloud.server.metrics;
 
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.runtime.metrics.MeterFamily;
+import io.cyxcloud.runtime.metrics.MeterGroup;
+import io.cyxcloud.runtime.metrics.Metric;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.EngineHealth;
 import io.cyxcloud.shardstore.node.OperationListener;
@@ -28,21 +31,21 @@ public final class NodeMeters implements OperationListener {
         this.operations =
                 new MeterFamily<>(labels ->
                         group.timer(
-                                Metric.NODE_OPERATIONS,
+                                Metric.DISK_OPERATIONS,
                                 this.node,
                                 labels.operation,
                                 labels.failure == null ? "done" : labels.failure));
-        this.written = group.counter(Metric.NODE_WRITTEN_BYTES, this.node);
-        this.read = group.counter(Metric.NODE_READ_BYTES, this.node);
+        this.written = group.counter(Metric.DISK_WRITTEN_BYTES, this.node);
+        this.read = group.counter(Metric.DISK_READ_BYTES, this.node);
     }
 
     /** Registers the disk and network meters of a running node. Close the group before the node. */
     public void watch(MeterGroup group, StorageNode running) {
-        group.gauge(Metric.NODE_CAPACITY_BYTES, () -> running.disks().capacityBytes(), node);
-        group.gauge(Metric.NODE_USED_BYTES, () -> running.disks().usedBytes(), node);
-        group.gauge(Metric.NODE_IN_FLIGHT, running::requestsInFlight, node);
+        group.gauge(Metric.DISK_CAPACITY_BYTES, () -> running.disks().capacityBytes(), node);
+        group.gauge(Metric.DISK_USED_BYTES, () -> running.disks().usedBytes(), node);
+        group.gauge(Metric.DISK_IN_FLIGHT, running::requestsInFlight, node);
         group.gauge(
-                Metric.NODE_DISK_STATE,
+                Metric.DISK_STATE,
                 () ->
                         switch (running.disks().health()) {
                             case EngineHealth.Healthy() -> 0;
@@ -51,7 +54,7 @@ public final class NodeMeters implements OperationListener {
                         },
                 node);
         group.functionCounter(
-                Metric.NODE_CORRUPT_SHARDS,
+                Metric.DISK_CORRUPT_SHARDS,
                 () -> running.disks().engines().stream().mapToLong(ShardEngine::corruptCount).sum(),
                 node);
         rejections(group, running, "busy", ServerStats::requestsBusy);
@@ -86,6 +89,6 @@ public final class NodeMeters implements OperationListener {
             String reason,
             ToLongFunction<ServerStats> count) {
         group.functionCounter(
-                Metric.NODE_REJECTED, () -> count.applyAsLong(running.stats()), node, reason);
+                Metric.DISK_REJECTED, () -> count.applyAsLong(running.stats()), node, reason);
     }
 }

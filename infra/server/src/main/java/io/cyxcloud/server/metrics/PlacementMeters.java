@@ -1,9 +1,12 @@
 package io.cyxcloud.server.metrics;
 
-import io.cyxcloud.events.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery;
 import io.cyxcloud.placement.query.QueryListener;
 import io.cyxcloud.placement.server.PartitionProgress;
 import io.cyxcloud.placement.server.PlacementService;
+import io.cyxcloud.runtime.metrics.MeterFamily;
+import io.cyxcloud.runtime.metrics.MeterGroup;
+import io.cyxcloud.runtime.metrics.Metric;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;

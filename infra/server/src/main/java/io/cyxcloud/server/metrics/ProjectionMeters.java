@@ -1,5 +1,7 @@
 package io.cyxcloud.server.metrics;
 
+import io.cyxcloud.runtime.metrics.MeterGroup;
+import io.cyxcloud.runtime.metrics.Metric;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 

@@ -1,5 +1,7 @@
 package io.cyxcloud.server.metrics;
 
+import io.cyxcloud.runtime.metrics.MeterGroup;
+import io.cyxcloud.runtime.metrics.Metric;
 import io.cyxcloud.shardstore.relay.Relay;
 import io.cyxcloud.shardstore.relay.RelayRejection;
 
@@ -9,12 +11,12 @@ public final class RelayMeters {
 
     /** Registers the meters of a running relay. Close the group before the relay. */
     public static void watch(MeterGroup group, Relay relay) {
-        group.gauge(Metric.RELAY_NODES, () -> relay.stats().nodeCount());
+        group.gauge(Metric.RELAY_DISKS, () -> relay.stats().nodeCount());
         group.gauge(Metric.RELAY_CONNECTIONS, () -> relay.stats().connectionCount());
         group.functionCounter(
-                Metric.RELAY_FORWARDED_BYTES, () -> relay.stats().bytesToNodes(), "to_node");
+                Metric.RELAY_FORWARDED_BYTES, () -> relay.stats().bytesToNodes(), "to_disk");
         group.functionCounter(
-                Metric.RELAY_FORWARDED_BYTES, () -> relay.stats().bytesFromNodes(), "from_node");
+                Metric.RELAY_FORWARDED_BYTES, () -> relay.stats().bytesFromNodes(), "from_disk");
         for (RelayRejection reason : RelayRejection.values()) {
             group.functionCounter(
                     Metric.RELAY_REJECTED, () -> relay.stats().rejected(reason), reason);

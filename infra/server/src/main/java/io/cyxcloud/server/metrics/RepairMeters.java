@@ -2,6 +2,9 @@ package io.cyxcloud.server.metrics;
 
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.repair.agent.RepairListener;
+import io.cyxcloud.runtime.metrics.MeterFamily;
+import io.cyxcloud.runtime.metrics.MeterGroup;
+import io.cyxcloud.runtime.metrics.Metric;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;

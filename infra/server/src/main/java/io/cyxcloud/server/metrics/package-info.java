@@ -1,4 +1,4 @@
-/** Prometheus metrics, and the liveness and readiness checks. */
+/** The meters of each role. */
 @NullMarked
 package io.cyxcloud.server.metrics;
 

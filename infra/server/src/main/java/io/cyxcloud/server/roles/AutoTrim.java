@@ -1,9 +1,9 @@
 package io.cyxcloud.server.roles;
 
+import io.cyxcloud.admin.status.NodeSpaceReader;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.client.HistoryTrim;
-import io.cyxcloud.server.status.NodeSpaceReader;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@code placement.autoTrimPercent}. While the nodes are nearly full, it appends the
- * same command as {@code cyxcloud history trim}. Every placement instance runs it, because
- * duplicate trims are harmless. Runs on its own thread.
+ * Implements {@code history.autoTrimPercent}. While the nodes are nearly full, it appends the same
+ * command as {@code cyxcloud history trim}. Every placement instance runs it, because duplicate
+ * trims are harmless. Runs on its own thread.
  */
 final class AutoTrim implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AutoTrim.class);
@@ -51,10 +51,10 @@ final class AutoTrim implements AutoCloseable {
             boolean before = trimming;
             trimming = space.read().isUnderPressure(percent);
             if (trimming && !before) {
-                LOG.warn("nodes are {}% full: trimming history to {} s", percent, keep.toSeconds());
+                LOG.warn("disks are {}% full: trimming history to {} s", percent, keep.toSeconds());
             }
             if (trimming) {
-                HistoryTrim.append(log, keep, "placement.autoTrimPercent=" + percent);
+                HistoryTrim.append(log, keep, "history.autoTrimPercent=" + percent);
             }
         } while (awaitNextCheck());
     }

@@ -1,12 +1,12 @@
 package io.cyxcloud.server.roles;
 
 import io.cyxcloud.ingest.keys.KeyRing;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.config.sections.KeySection;
-import io.cyxcloud.server.context.CloseableStack;
-import io.cyxcloud.server.context.ProcessContext;
-import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.sections.KeySection;
+import io.cyxcloud.runtime.context.CloseableStack;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import java.io.IOException;
 import java.net.URI;
 

@@ -13,56 +13,55 @@ import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.warmup.KernelWarmup;
+import io.cyxcloud.jobs.engine.GatewayElection;
+import io.cyxcloud.jobs.engine.JobSecrets;
+import io.cyxcloud.jobs.inventory.InventoryDelivery;
+import io.cyxcloud.jobs.migration.ReadThroughSources;
+import io.cyxcloud.jobs.packing.BackgroundPacker;
+import io.cyxcloud.jobs.packing.PackerConfig;
+import io.cyxcloud.jobs.packing.PackerCounts;
+import io.cyxcloud.jobs.s3client.http.OwnGateway;
+import io.cyxcloud.machine.log.BrokerDiskGate;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.client.IdentityClient;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.sections.ConsoleSection;
+import io.cyxcloud.runtime.config.sections.IngestSection;
+import io.cyxcloud.runtime.config.sections.KeySection;
+import io.cyxcloud.runtime.config.sections.RegionSection;
+import io.cyxcloud.runtime.config.sections.TlsSection;
+import io.cyxcloud.runtime.context.CloseableStack;
+import io.cyxcloud.runtime.context.NetSection;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.metrics.HealthChecks;
+import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.runtime.process.LogSetup;
+import io.cyxcloud.runtime.process.StartupWatch;
+import io.cyxcloud.runtime.wiring.PlacedChunkDirectory;
 import io.cyxcloud.s3.S3Gateway;
 import io.cyxcloud.s3.acl.core.Ownership;
 import io.cyxcloud.s3.auth.core.Credential;
-import io.cyxcloud.s3.auth.core.RequestSigner;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.http.Probes;
 import io.cyxcloud.s3.iam.IamDirectory;
 import io.cyxcloud.s3.iam.WebIdentities;
 import io.cyxcloud.s3.identity.IdentityFollower;
 import io.cyxcloud.s3.identity.UserCredentials;
-import io.cyxcloud.s3.inventory.InventoryDelivery;
 import io.cyxcloud.s3.logging.AccessLog;
 import io.cyxcloud.s3.logging.LogDelivery;
-import io.cyxcloud.s3.packing.BackgroundPacker;
-import io.cyxcloud.s3.packing.PackerConfig;
-import io.cyxcloud.s3.packing.PackerCounts;
 import io.cyxcloud.s3.protocol.core.Addressing;
 import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.protocol.core.StorageClasses;
 import io.cyxcloud.s3.proxy.TrustedProxies;
 import io.cyxcloud.s3.request.RequestListener;
-import io.cyxcloud.server.broker.BrokerDiskGate;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.config.sections.ConsoleSection;
-import io.cyxcloud.server.config.sections.IngestSection;
-import io.cyxcloud.server.config.sections.KeySection;
-import io.cyxcloud.server.config.sections.RegionSection;
-import io.cyxcloud.server.config.sections.TlsSection;
-import io.cyxcloud.server.context.CloseableStack;
-import io.cyxcloud.server.context.NetSection;
-import io.cyxcloud.server.context.ProcessContext;
-import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.metrics.GatewayMeters;
-import io.cyxcloud.server.metrics.HealthChecks;
-import io.cyxcloud.server.migration.MigrationStore;
-import io.cyxcloud.server.migration.ReadThroughSources;
-import io.cyxcloud.server.pki.RootCredentials;
-import io.cyxcloud.server.process.LogSetup;
-import io.cyxcloud.server.process.StartupWatch;
-import io.cyxcloud.server.s3client.http.RawS3Client;
-import io.cyxcloud.server.wiring.PlacedChunkDirectory;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.Transport;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -71,6 +70,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,7 +120,6 @@ final class GatewayRole {
                                 listening.logObjects(),
                                 config.gateway().bucketLogEvery()));
             }
-            parts.add(new InventoryDelivery(context.history(), listening.inventoryObjects()));
             if (warmsUp) {
                 awaitKernels();
             }
@@ -129,15 +128,18 @@ final class GatewayRole {
             GatewayMeters.watch(parts.add(context.meters()), packed);
             PackerCounts transitioned = new PackerCounts();
             GatewayMeters.watchTransitions(parts.add(context.meters()), transitioned);
-            parts.add(
-                    new BackgroundPacker(
-                            context.history(),
-                            packer,
-                            metadata,
-                            started.path().packs(),
-                            started.path().copier(),
-                            packed,
-                            transitioned));
+            Supplier<List<GatewayElection.Task>> tasks =
+                    () ->
+                            List.of(
+                                    new BackgroundPacker(
+                                            packer,
+                                            metadata,
+                                            started.path().packs(),
+                                            started.path().copier(),
+                                            packed,
+                                            transitioned),
+                                    new InventoryDelivery(listening.inventoryObjects()));
+            parts.add(new GatewayElection(context.history(), tasks));
             parts.add(
                     context.healthChecks()
                             .register(
@@ -193,7 +195,7 @@ final class GatewayRole {
                         new PlacedChunkDirectory(
                                 context.cluster(),
                                 metadata,
-                                config.cluster().nodesMin(),
+                                config.cluster().disksMin(),
                                 gate::admit),
                         parts.add(UnreachableNodeReporter.wrap(nodes, context, RoleKind.GATEWAY)),
                         keys,
@@ -235,9 +237,9 @@ final class GatewayRole {
                                 parts.add(
                                         new ReadThroughSources(
                                                 metadata,
-                                                new MigrationStore(metadata, secrets),
+                                                new JobSecrets(keys),
                                                 () ->
-                                                        rootClient(
+                                                        OwnGateway.open(
                                                                 config,
                                                                 root,
                                                                 ConsoleSection.localGateway(
@@ -246,16 +248,6 @@ final class GatewayRole {
         GatewayMeters.watch(parts.add(context.meters()), listening);
         GatewayMeters.watch(parts.add(context.meters()), path);
         return new Listening(listening, path, gate);
-    }
-
-    /** Opens a client of one of this cluster's gateways, with the root key. */
-    static RawS3Client rootClient(CyxConfig config, RootCredentials root, URI endpoint) {
-        GatewayConfig.Tls tls = tls(config.gateway());
-        return RawS3Client.ofGateway(
-                endpoint,
-                new RequestSigner(
-                        root.accessKey(), root.secret(), null, config.gateway().region(), "s3"),
-                tls == null ? null : tls.certificate());
     }
 
     private static Probes probes(CyxConfig config, HealthChecks health, Metadata metadata) {
@@ -372,7 +364,7 @@ final class GatewayRole {
                 Optional<String> readinessProblem = readinessProblem(metadata);
                 readinessProblem.ifPresent(why -> LOG.info("waiting: {}", why));
                 return readinessProblem.map(
-                        _ -> "metadata service is unavailable (placement.query)");
+                        _ -> "metadata service is unavailable (metadata.query)");
             });
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -423,7 +415,7 @@ final class GatewayRole {
                 TrustedProxies.parse(
                         config.gateway().trustedProxies(), config.gateway().proxyHeaders()),
                 config.gateway().customerKeysInClear(),
-                config.placement().lifecycleDay().toMillis(),
+                config.metadata().lifecycleDay().toMillis(),
                 NotificationsRole.targets(config.notifications()).keySet(),
                 config.gateway().bucketsPerUserMax());
     }
@@ -455,7 +447,7 @@ final class GatewayRole {
                     config.log().retention().dividedBy(2),
                     Duration.ofMillis(
                             Math.max(
-                                    config.placement().lifecycleDay().toMillis() / 24,
+                                    config.metadata().lifecycleDay().toMillis() / 24,
                                     TRANSITION_PAUSE_MS_MIN)),
                     packBytes,
                     regions,
@@ -505,10 +497,6 @@ final class GatewayRole {
                 : ChunkSizing.Adaptive.DEFAULT;
     }
 
-    private static int cores(CyxConfig.Ingest config) {
-        return config.cores() > 0 ? config.cores() : Runtime.getRuntime().availableProcessors();
-    }
-
     private static IngestConfig ingest(CyxConfig.Ingest config) {
         IngestConfig defaults = IngestConfig.DEFAULT;
         try {
@@ -516,9 +504,8 @@ final class GatewayRole {
                     chunkSizing(config),
                     config.inlineSizeMax().toInt(),
                     IngestSection.bytesInFlightMax(config),
-                    IngestConfig.stripesInFlight(
-                            config.bandwidth().bytes(), config.latency().toMillis()),
-                    cores(config),
+                    config.stripesInFlightMax(),
+                    Runtime.getRuntime().availableProcessors(),
                     defaults.admissionTimeoutMs(),
                     defaults.hedgeDelayMinMs(),
                     defaults.hedgeDelayMaxMs(),

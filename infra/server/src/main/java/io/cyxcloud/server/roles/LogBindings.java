@@ -5,8 +5,9 @@ import io.cyxcloud.events.integrity.BindingEvent;
 import io.cyxcloud.events.integrity.BindingEvent.LogRestored;
 import io.cyxcloud.events.integrity.BindingEvent.NodeBound;
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,16 +17,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The fold of one log's {@link BindingEvent}s, and its comparison with data directories. A
  * directory records its log and its former logs in the names of empty files. Not thread-safe.
  */
 final class LogBindings {
+    private static final Logger LOG = LoggerFactory.getLogger(LogBindings.class);
     private static final String MARKER_PREFIX = "log-id-";
     private static final String FORMER = "former-";
     private static final String ADVICE =
-            "Correct kafka.bootstrapServers. If the brokers lost their data, stop all roles, empty the brokers, and run 'cyxcloud log recover'";
+            "Correct kafka.bootstrapServers. If the brokers lost their data, stop all roles, empty the brokers, and run 'cyxcloud recover' with the disks' directories";
 
     private final String logId;
     private final Map<NodeId, String> nodes = new HashMap<>();
@@ -49,33 +53,40 @@ final class LogBindings {
     /**
      * Returns why the log must not be served; empty if it may. A member without a binding has been
      * running since before the log was created.
+     *
+     * @param nodesMin the cluster's configured size; nodes that have not started may have data
      */
-    Optional<String> hold(Collection<NodeId> members) {
+    Optional<String> hold(Collection<NodeId> members, int nodesMin) {
         long ownCount = nodes.values().stream().filter(logId::equals).count();
         long count = Stream.concat(members.stream(), nodes.keySet().stream()).distinct().count();
-        if (isRestored || 2 * ownCount > count) {
+        if (isRestored || 2 * ownCount > Math.max(count, nodesMin)) {
             return Optional.empty();
         }
         return Optional.of(
-                count == 0
-                        ? "the log is new, and waits for its first storage node"
-                        : "%d of %d storage nodes belong to another log. %s"
+                count == ownCount
+                        ? "the log is new, and only %d of %d disks (cluster.disksMin) have started"
+                                .formatted(count, nodesMin)
+                        : "%d of %d disks belong to another log. %s"
                                 .formatted(count - ownCount, count, ADVICE));
     }
 
     /**
-     * Binds the directories to this log, unless one belongs to another that it does not replace.
-     * Blocking.
+     * Binds the directories to this log, unless one belongs to another that it does not replace. A
+     * failing directory is skipped while another works. Blocking.
      *
      * @return the id of their log
      */
     String bind(List<Path> directories) throws IOException {
         List<Path> others = new ArrayList<>();
+        List<IOException> failures = new ArrayList<>();
         for (Path directory : directories) {
-            try (var markers = Files.newDirectoryStream(directory, MARKER_PREFIX + "*")) {
-                markers.forEach(others::add);
+            try {
+                others.addAll(markers(directory));
+            } catch (IOException e) {
+                failures.add(e);
             }
         }
+        requireOneWorking(directories, failures);
         others.removeIf(marker -> marker.endsWith(MARKER_PREFIX + logId));
         boolean isSuperseded =
                 directories.stream()
@@ -85,16 +96,47 @@ final class LogBindings {
                     .substring(MARKER_PREFIX.length());
         }
 
+        failures.clear();
         for (Path directory : directories) {
-            if (Files.notExists(directory.resolve(MARKER_PREFIX + logId))) {
-                var _ = Files.createFile(directory.resolve(MARKER_PREFIX + logId));
-                DurableFiles.sync(directory);
+            try {
+                mark(directory);
+            } catch (IOException e) {
+                LOG.warn("cannot record the log's id in {}: {}", directory, e.toString());
+                failures.add(e);
             }
         }
-        for (Path other : others) {
-            DurableFiles.move(other, other.resolveSibling(FORMER + other.getFileName()));
-        }
+        requireOneWorking(directories, failures);
         return logId;
+    }
+
+    private static void requireOneWorking(List<Path> directories, List<IOException> failures)
+            throws IOException {
+        if (failures.size() == directories.size()) {
+            throw failures.getFirst();
+        }
+    }
+
+    private void mark(Path directory) throws IOException {
+        Path own = directory.resolve(MARKER_PREFIX + logId);
+        if (!Files.exists(own)) {
+            var _ = Files.createFile(own);
+            DurableFiles.sync(directory);
+        }
+        for (Path marker : markers(directory)) {
+            if (!marker.equals(own)) {
+                DurableFiles.move(marker, marker.resolveSibling(FORMER + marker.getFileName()));
+            }
+        }
+    }
+
+    private static List<Path> markers(Path directory) throws IOException {
+        List<Path> found = new ArrayList<>();
+        try (var markers = Files.newDirectoryStream(directory, MARKER_PREFIX + "*")) {
+            markers.forEach(found::add);
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
+        return found;
     }
 
     /** Throws {@link OperatorException} unless the directories' log is this one. */

@@ -1,5 +1,6 @@
 package io.cyxcloud.server.roles;
 
+import io.cyxcloud.backup.format.LogIdentity;
 import io.cyxcloud.events.integrity.BindingEvent;
 import io.cyxcloud.events.integrity.BindingEvent.NodeBound;
 import io.cyxcloud.events.log.EventTail;
@@ -10,9 +11,9 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.server.backup.LogIdentity;
-import io.cyxcloud.server.context.CloseableStack;
-import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.CloseableStack;
+import io.cyxcloud.runtime.context.ProcessContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,17 +27,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps separate roles from serving an empty log in place of a lost one (D467). A server needs no
- * guard, because its disks' labels name their log. Thread-safe.
+ * Keeps separate roles from serving an empty log in place of a lost one. A server needs no guard,
+ * because its disks' labels name their log. Thread-safe.
  */
 final class LogGuard {
     private static final Logger LOG = LoggerFactory.getLogger(LogGuard.class);
 
     private final LogBindings bindings;
+    private final int nodesMin;
     private List<NodeId> members = List.of();
     private volatile Optional<String> hold = Optional.empty();
 
-    private LogGuard(LogBindings bindings) {
+    private LogGuard(LogBindings bindings, int nodesMin) {
+        this.nodesMin = nodesMin;
         this.bindings = bindings;
     }
 
@@ -71,8 +74,9 @@ final class LogGuard {
      * @throws OperatorException if the directory belongs to another log
      */
     static Supplier<Optional<String>> admitMetadata(
-            ProcessContext context, Path directory, CloseableStack parts)
+            ProcessContext context, CyxConfig config, CloseableStack parts)
             throws IOException, InterruptedException {
+        Path directory = config.machine().metadataDir();
         LogBindings bindings = new LogBindings(logId(context.kafka()));
         var tail =
                 EventTail.following(context.kafka(), Topics.LOG_BINDINGS, EventTail.From.BEGINNING);
@@ -83,7 +87,7 @@ final class LogGuard {
             tail.closeIdle();
             throw e;
         }
-        LogGuard guard = new LogGuard(bindings);
+        LogGuard guard = new LogGuard(bindings, config.cluster().disksMin());
         parts.add(tail);
         Thread.ofPlatform()
                 .daemon()
@@ -95,12 +99,7 @@ final class LogGuard {
 
     private static LogBindings read(KafkaAccess kafka) throws InterruptedException {
         LogBindings bindings = new LogBindings(logId(kafka));
-        var tail = new EventTail<>(kafka, Topics.LOG_BINDINGS, EventTail.From.BEGINNING);
-        try {
-            tail.drain((_, _, event) -> bindings.apply(event));
-        } finally {
-            tail.closeIdle();
-        }
+        EventTail.readAll(kafka, Topics.LOG_BINDINGS, (_, _, event) -> bindings.apply(event));
         return bindings;
     }
 
@@ -124,7 +123,7 @@ final class LogGuard {
     }
 
     private void decide() {
-        Optional<String> next = bindings.hold(members);
+        Optional<String> next = bindings.hold(members, nodesMin);
         if (next.isPresent() && !next.equals(hold)) {
             LOG.warn("serving no bucket: {}", next.get());
         }

@@ -4,15 +4,17 @@ import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.config.sections.TlsSection;
-import io.cyxcloud.server.context.CloseableStack;
-import io.cyxcloud.server.context.ProcessContext;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.format.DataFormat;
-import io.cyxcloud.server.metrics.HealthChecks;
+import io.cyxcloud.machine.core.DiskName;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.MachineConfig;
+import io.cyxcloud.runtime.config.sections.TlsSection;
+import io.cyxcloud.runtime.context.CloseableStack;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.format.DataFormat;
+import io.cyxcloud.runtime.metrics.HealthChecks;
+import io.cyxcloud.runtime.wiring.MetadataShardSource;
 import io.cyxcloud.server.metrics.NodeMeters;
-import io.cyxcloud.server.wiring.MetadataShardSource;
 import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.engine.api.EngineHealth;
@@ -27,7 +29,6 @@ import io.cyxcloud.shardstore.reconcile.Reconciliation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,33 +37,44 @@ public final class NodeRole {
     private NodeRole() {}
 
     /** Starts the node of a server's disk, whose label vouches for the directory. */
-    public static AutoCloseable startOnLabelledDisk(CyxConfig config, ProcessContext context)
-            throws Exception {
-        CyxConfig.Node node = config.node();
-        DataFormat.NODE.restore(node.dataDir());
-        NodeIdentity.repair(node.dataDir(), new NodeId(node.id()));
-        return new StartAttempts(node.id(), () -> start(config, context, true))
+    public static AutoCloseable startOnLabelledDisk(
+            CyxConfig config, ProcessContext context, Path directory) throws Exception {
+        String id = config.disk().id();
+        DataFormat.DISK.restore(directory);
+        NodeIdentity.repair(directory, new NodeId(id));
+        return new StartAttempts(id, () -> start(config, context, List.of(directory), true))
                 .run(context.startup());
     }
 
-    /** Starts the node with the process's shared resources. */
-    static AutoCloseable start(CyxConfig config, ProcessContext context, boolean isLabelled)
+    /** Starts a separately run node. */
+    static AutoCloseable start(CyxConfig config, ProcessContext context)
             throws IOException, InterruptedException {
-        CyxConfig.Node node = config.node();
-        List<Path> directories =
-                node.dataDirs().isEmpty()
-                        ? List.of(node.dataDir())
-                        : node.dataDirs().stream().map(Path::of).toList();
-        List<Path> usable = requireFormat(directories);
+        if (DiskName.isOfServer(config.disk().id())) {
+            throw new OperatorException(
+                    "disk.id: names such as m1 and m1-d1 are reserved for servers");
+        }
+        return start(config, context, config.diskDirs(), false);
+    }
+
+    private static AutoCloseable start(
+            CyxConfig config, ProcessContext context, List<Path> directories, boolean isLabelled)
+            throws IOException, InterruptedException {
+        CyxConfig.Disk node = config.disk();
+        MachineConfig machine = config.machine();
+        requireFormat(directories);
         if (!isLabelled) {
-            LogGuard.admitNode(context, new NodeId(node.id()), usable);
+            LogGuard.admitNode(context, new NodeId(node.id()), directories);
         }
         StorageNodeConfig nodeConfig =
                 new StorageNodeConfig(
                         new NodeId(node.id()),
                         new NodeLocation(
-                                node.datacenter(), node.rack(), node.hostName(), node.fileSystem()),
-                        new NodeEndpoint(node.host(), node.port()),
+                                machine.diskDatacenter(),
+                                machine.rack().isEmpty() ? "r1" : machine.rack(),
+                                machine.name(),
+                                node.fileSystem()),
+                        new NodeEndpoint(
+                                machine.roleAddress(), machine.portOr(CyxConfig.Disk.PORT)),
                         config.net().listenAddress(),
                         relays(node),
                         directories,
@@ -72,7 +84,7 @@ public final class NodeRole {
                                         DiskMaintenanceConfig.of(
                                                 node.scrubPeriod(),
                                                 config.cluster().detection().diskProbePeriod()))
-                                .withFreeBytesMin(node.diskFreeMin().bytes()),
+                                .withFreeBytesMin(node.freeMin().bytes()),
                         (context.hasManyRoles()
                                         ? StorageNodeLimits.forSharedProcess()
                                         : StorageNodeLimits.standard())
@@ -109,15 +121,12 @@ public final class NodeRole {
         }
     }
 
-    /** Returns the directories that can be read and written. */
-    private static List<Path> requireFormat(List<Path> directories) throws IOException {
-        List<Path> usable = new ArrayList<>();
+    private static void requireFormat(List<Path> directories) throws IOException {
+
         for (Path directory : directories) {
             try {
-                DataFormat.NODE.require(directory);
-                if (Files.isWritable(directory)) {
-                    usable.add(directory);
-                }
+                DataFormat.DISK.require(directory);
+
             } catch (IOException e) {
                 if (directories.size() == 1) {
                     throw e;
@@ -125,14 +134,13 @@ public final class NodeRole {
                 // The node reports this disk and continues with the others.
             }
         }
-        return usable;
     }
 
-    private static List<NodeEndpoint> relays(CyxConfig.Node node) {
+    private static List<NodeEndpoint> relays(CyxConfig.Disk node) {
         try {
             return node.relays().stream().map(NodeEndpoint::parse).toList();
         } catch (IllegalArgumentException e) {
-            throw new OperatorException("node.relays: " + e.getMessage(), e);
+            throw new OperatorException("disk.relays: " + e.getMessage(), e);
         }
     }
 
@@ -140,7 +148,7 @@ public final class NodeRole {
     private static Optional<String> readinessProblem(StorageNode node) {
         if (node.advertisedEndpoint().isEmpty()) {
             return Optional.of(
-                    "no relay in node.relays accepted this node; see its log for the reason");
+                    "no relay in disk.relays accepted this disk; see its log for the reason");
         }
         return switch (node.disks().health()) {
             case EngineHealth.Healthy(), EngineHealth.Degraded _ ->
@@ -161,7 +169,7 @@ public final class NodeRole {
                 node.disks(),
                 new MetadataInventory(known),
                 new EventLogShardSink(context.backgroundLog()),
-                ReconcileLimits.of(config.node().reconcileEvery()),
+                ReconcileLimits.of(config.disk().reconcileEvery()),
                 node.damageCheck());
     }
 
@@ -169,7 +177,7 @@ public final class NodeRole {
      * Returns the capacity per disk: its share of the configured capacity, or else the size of the
      * largest file system.
      */
-    private static long capacityBytes(CyxConfig.Node node, List<Path> directories)
+    private static long capacityBytes(CyxConfig.Disk node, List<Path> directories)
             throws IOException {
         if (node.capacity().bytes() > 0) {
             return Math.ceilDiv(node.capacity().bytes(), directories.size());

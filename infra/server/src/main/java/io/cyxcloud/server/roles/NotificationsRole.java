@@ -1,11 +1,11 @@
 package io.cyxcloud.server.roles;
 
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.CloseableStack;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.s3.notification.NotificationService;
 import io.cyxcloud.s3.notification.TargetAddress;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.CloseableStack;
-import io.cyxcloud.server.context.ProcessContext;
-import io.cyxcloud.server.error.OperatorException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -1,34 +1,36 @@
 package io.cyxcloud.server.roles;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.cyxcloud.admin.quarantine.QuarantineScanner;
+import io.cyxcloud.backup.archive.ArchiveReaders;
+import io.cyxcloud.backup.archive.FileArchive;
+import io.cyxcloud.backup.checkpoint.CheckpointContext;
+import io.cyxcloud.backup.checkpoint.CheckpointLoop;
+import io.cyxcloud.backup.checkpoint.FileReencodingTask;
+import io.cyxcloud.backup.checkpoint.LeaderTask;
+import io.cyxcloud.backup.files.ClusterFiles;
+import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.format.Checkpoints;
+import io.cyxcloud.backup.purge.ErasureTask;
+import io.cyxcloud.backup.purge.StorePurgeAgent;
+import io.cyxcloud.backup.purge.core.InstanceNames;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.server.GroupConfig;
 import io.cyxcloud.placement.server.PlacementConfig;
 import io.cyxcloud.placement.server.PlacementRules;
 import io.cyxcloud.placement.server.PlacementService;
-import io.cyxcloud.server.archive.ArchiveReaders;
-import io.cyxcloud.server.archive.FileArchive;
-import io.cyxcloud.server.broker.RetentionBackstop;
-import io.cyxcloud.server.checkpoint.CheckpointContext;
-import io.cyxcloud.server.checkpoint.CheckpointLoop;
-import io.cyxcloud.server.checkpoint.FileReencodingTask;
-import io.cyxcloud.server.checkpoint.LeaderTask;
-import io.cyxcloud.server.clusterfiles.ClusterFiles;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.config.sections.PlacementSection;
-import io.cyxcloud.server.config.sections.RegionSection;
-import io.cyxcloud.server.config.sections.TlsSection;
-import io.cyxcloud.server.context.CloseableStack;
-import io.cyxcloud.server.context.ProcessContext;
-import io.cyxcloud.server.erasure.ErasureTask;
-import io.cyxcloud.server.erasure.StorePurgeAgent;
-import io.cyxcloud.server.erasure.core.InstanceNames;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.format.DataFormat;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.sections.PlacementSection;
+import io.cyxcloud.runtime.config.sections.RegionSection;
+import io.cyxcloud.runtime.config.sections.TlsSection;
+import io.cyxcloud.runtime.context.CloseableStack;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.format.DataFormat;
+import io.cyxcloud.runtime.log.RetentionBackstop;
 import io.cyxcloud.server.metrics.CheckpointMeters;
 import io.cyxcloud.server.metrics.PlacementMeters;
-import io.cyxcloud.server.quarantine.QuarantineScanner;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -48,13 +50,13 @@ final class PlacementRole {
 
     /** Returns the configured cache size, or a fraction of memory if it is 0. */
     static long cacheBytes(CyxConfig config, long memoryBytes) {
-        long bytes = config.placement().cache().bytes();
+        long bytes = config.metadata().cache().bytes();
         if (bytes == 0) {
             return Math.max(PlacementConfig.CACHE_BYTES_MIN, memoryBytes / CACHE_MEMORY_DIVISOR);
         }
         if (bytes < PlacementConfig.CACHE_BYTES_MIN) {
             throw new OperatorException(
-                    "placement.cache: expected 0, or %dMiB or more"
+                    "metadata.cache: expected 0, or %dMiB or more"
                             .formatted(PlacementConfig.CACHE_BYTES_MIN >> 20));
         }
         return bytes;
@@ -74,24 +76,24 @@ final class PlacementRole {
                 };
         return new PlacementRules(
                 membership.withDrains(
-                        config.placement().drainMin().toMillis(),
+                        config.metadata().drainMin().toMillis(),
                         RegionSection.classes(config.cluster())),
                 PlacementSection.garbage(config),
-                config.placement().lifecycleDay().dividedBy(24),
-                config.placement().downtimeMax());
+                config.metadata().lifecycleDay().dividedBy(24),
+                config.metadata().downtimeMax());
     }
 
     private static GroupConfig group(CyxConfig config, boolean standbyFirst) {
         try {
             return new GroupConfig(
-                    config.placement().standbys(),
-                    config.placement().rack(),
-                    config.placement().sessionTimeout(),
+                    config.metadata().standbys(),
+                    config.machine().rack(),
+                    config.metadata().sessionTimeout(),
                     config.kafka().replicationFactor(),
                     PlacementSection.threads(config),
                     standbyFirst);
         } catch (IllegalArgumentException e) {
-            throw new OperatorException("placement: " + e.getMessage(), e);
+            throw new OperatorException("metadata: " + e.getMessage(), e);
         }
     }
 
@@ -110,7 +112,7 @@ final class PlacementRole {
                         context.kafka(),
                         context.foregroundLog(),
                         files,
-                        config.placement().dataDir().resolve("sort"),
+                        config.machine().metadataDir().resolve("sort"),
                         service.liveRows());
         StorePurgeAgent agent =
                 parts.add(
@@ -118,8 +120,8 @@ final class PlacementRole {
                                 context.kafka(),
                                 context.foregroundLog(),
                                 name,
-                                config.placement().dataDir(),
-                                config.log().erasureDeadline(),
+                                config.machine().metadataDir(),
+                                config.history().purgeDeadline(),
                                 service::purgeStores,
                                 context::staleCopy));
         List<LeaderTask> tasks =
@@ -139,14 +141,16 @@ final class PlacementRole {
     /** Starts the instance and returns once every partition has an owner. */
     static AutoCloseable start(CyxConfig config, ProcessContext context)
             throws IOException, InterruptedException {
-        DataFormat.PLACEMENT.require(config.placement().dataDir());
+        DataFormat.METADATA.require(config.machine().metadataDir());
         QueryEndpoint endpoint =
-                new QueryEndpoint(config.placement().host(), config.placement().port());
+                new QueryEndpoint(
+                        config.machine().roleAddress(),
+                        config.machine().portOr(CyxConfig.Metadata.PORT));
         String name = InstanceNames.of(endpoint.host(), endpoint.port());
         PlacementConfig placementConfig =
                 new PlacementConfig(
                         name,
-                        config.placement().dataDir(),
+                        config.machine().metadataDir(),
                         cacheBytes(config, context.hasManyRoles() ? 0 : memoryBytes()),
                         config.log().retention(),
                         endpoint,
@@ -162,11 +166,13 @@ final class PlacementRole {
             // starting.
             parts.add(new QuarantineScanner(context.kafka(), context.foregroundLog()));
             parts.add(new RetentionBackstop(context.kafka()));
-            NodeCheckpoints checkpoints = parts.add(new NodeCheckpoints(config, context));
+            Checkpoints checkpoints =
+                    Checkpoints.ofCurrentLog(
+                            parts.add(NodeBackup.ofProcess(config, context)), context.kafka());
             Supplier<Optional<String>> hold =
                     context.hasManyRoles()
                             ? Optional::empty
-                            : LogGuard.admitMetadata(context, config.placement().dataDir(), parts);
+                            : LogGuard.admitMetadata(context, config, parts);
             service =
                     parts.add(
                             PlacementService.start(
@@ -176,7 +182,7 @@ final class PlacementRole {
                                     context.traces().ofMetadata(meters),
                                     checkpoints,
                                     hold,
-                                    context.localLeaders()));
+                                    context.localBrokers()));
             parts.onAbandon(service::abandon);
             parts.add(context.attachMetadata(service));
             ClusterFiles files =
@@ -192,17 +198,17 @@ final class PlacementRole {
             parts.close();
             throw e;
         }
-        if (config.placement().autoTrimPercent() > 0) {
+        if (config.history().autoTrimPercent() > 0) {
             parts.add(
                     new AutoTrim(
                             context.kafka(),
                             context.commandLog(),
-                            config.placement().autoTrimPercent(),
-                            config.placement().autoTrimKeep()));
+                            config.history().autoTrimPercent(),
+                            config.history().autoTrimKeep()));
         }
         PlacementMeters.watch(parts.add(context.meters()), service);
 
-        parts.add(context.healthChecks().register(RoleKind.PLACEMENT.command(), service::problem));
+        parts.add(context.healthChecks().register(RoleKind.METADATA.command(), service::problem));
         return parts;
     }
 }

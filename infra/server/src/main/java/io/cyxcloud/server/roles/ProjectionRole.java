@@ -2,10 +2,10 @@ package io.cyxcloud.server.roles;
 
 import io.cyxcloud.placement.projection.Projection;
 import io.cyxcloud.placement.projection.ProjectionConfig;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.CloseableStack;
-import io.cyxcloud.server.context.ProcessContext;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.CloseableStack;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.server.metrics.ProjectionMeters;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.cyxcloud.server.roles;
 
 import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.config.sections.TlsSection;
-import io.cyxcloud.server.context.CloseableStack;
-import io.cyxcloud.server.metrics.ProcessMonitor;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.sections.TlsSection;
+import io.cyxcloud.runtime.context.CloseableStack;
+import io.cyxcloud.runtime.metrics.ProcessMonitor;
 import io.cyxcloud.server.metrics.RelayMeters;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.relay.Relay;
@@ -25,7 +25,9 @@ final class RelayRole {
             Relay relay =
                     parts.add(
                             new Relay(
-                                    new NodeEndpoint(config.relay().host(), config.relay().port()),
+                                    new NodeEndpoint(
+                                            config.machine().roleAddress(),
+                                            config.machine().portOr(CyxConfig.Relay.PORT)),
                                     RelayLimits.of(config.relay().connectionsMax()),
                                     TlsSection.files(config.tls()),
                                     threads));

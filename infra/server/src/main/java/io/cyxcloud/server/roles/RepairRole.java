@@ -10,34 +10,30 @@ import io.cyxcloud.repair.core.RepairLimits;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
 import io.cyxcloud.repair.core.pace.ThrottleLimits;
 import io.cyxcloud.repair.core.reencode.ReencodeLimits;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.CloseableStack;
-import io.cyxcloud.server.context.NetSection;
-import io.cyxcloud.server.context.ProcessContext;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.format.DataFormat;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.CloseableStack;
+import io.cyxcloud.runtime.context.NetSection;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.format.DataFormat;
+import io.cyxcloud.runtime.wiring.InterruptedWrites;
+import io.cyxcloud.runtime.wiring.PlacedChunkDirectory;
 import io.cyxcloud.server.metrics.RepairMeters;
-import io.cyxcloud.server.wiring.InterruptedWrites;
-import io.cyxcloud.server.wiring.PlacedChunkDirectory;
 import io.cyxcloud.shardstore.client.ShardClient;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /** Starts the repair service. */
 final class RepairRole {
     private RepairRole() {}
 
-    private static RepairConfig repairConfig(CyxConfig.Repair config) {
+    private static RepairConfig repairConfig(CyxConfig.Repair config, Path directory) {
         try {
             return RepairConfig.of(
-                    config.dataDir(),
+                    directory,
                     RepairLimits.of(config.grace().toMillis()),
-                    new RepairBudget(
-                            config.inFlightMax(),
-                            config.inFlightPerNodeMax(),
-                            config.bytesInFlightMax().bytes(),
-                            config.bytesInFlightPerNodeMax().bytes(),
-                            config.bytesInFlightPerLinkMax().bytes()),
+                    RepairBudget.of(config.inFlightMax(), config.bytesInFlightPerLinkMax().bytes()),
                     ThrottleLimits.of(config.throttleFloorPercent() / 100.0),
                     BalanceLimits.of(
                             config.rebalanceSkewPercent() / 100.0,
@@ -53,7 +49,7 @@ final class RepairRole {
     }
 
     static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
-        DataFormat.REPAIR.require(config.repair().dataDir());
+        DataFormat.REPAIR.require(config.machine().repairDir());
         CloseableStack parts = new CloseableStack();
         try {
             ShardClient nodes = parts.add(NetSection.client(config, context));
@@ -62,7 +58,7 @@ final class RepairRole {
             RepairService service =
                     parts.add(
                             RepairService.start(
-                                    repairConfig(config.repair()),
+                                    repairConfig(config.repair(), config.machine().repairDir()),
                                     context.kafka(),
                                     context.backgroundLog(),
                                     directory,

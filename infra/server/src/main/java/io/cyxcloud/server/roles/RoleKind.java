@@ -1,13 +1,13 @@
 package io.cyxcloud.server.roles;
 
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.broker.BrokerServer;
-import io.cyxcloud.server.broker.recovery.ReplicaFiles;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.CloseableStack;
-import io.cyxcloud.server.context.ProcessContext;
-import io.cyxcloud.server.metrics.ProcessMonitor;
-import io.cyxcloud.server.process.StartupWatch;
+import io.cyxcloud.kafka.broker.BrokerServer;
+import io.cyxcloud.kafka.recovery.ReplicaFiles;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.CloseableStack;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.runtime.metrics.ProcessMonitor;
+import io.cyxcloud.runtime.process.StartupWatch;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -17,10 +17,11 @@ import org.slf4j.LoggerFactory;
 public enum RoleKind {
     BROKER,
     RELAY,
-    PLACEMENT,
-    NODE,
+    METADATA,
+    DISK,
     REPAIR,
     GATEWAY,
+    WORKER,
     CONSOLE,
     PROJECTION,
     NOTIFICATIONS;
@@ -29,18 +30,19 @@ public enum RoleKind {
     private int metricsPort() {
         return switch (this) {
             case BROKER -> throw new IllegalArgumentException("the broker has no metrics port");
-            case PLACEMENT -> 9_601;
-            case NODE -> 9_602;
+            case METADATA -> 9_601;
+            case DISK -> 9_602;
             case REPAIR -> 9_603;
             case GATEWAY -> 9_604;
             case CONSOLE -> 9_605;
             case PROJECTION -> 9_606;
             case NOTIFICATIONS -> 9_607;
             case RELAY -> 9_608;
+            case WORKER -> 9_609;
         };
     }
 
-    /** Returns the {@code cyxcloud} subcommand that runs this role. */
+    /** Returns the name that {@code cyxcloud role} takes. */
     public String command() {
         return name().toLowerCase(Locale.ROOT);
     }
@@ -57,9 +59,7 @@ public enum RoleKind {
         if (this == BROKER) {
             try (var _ = startup.reportRecovery(command())) {
                 return BrokerServer.start(
-                        config.broker(),
-                        config.tls().files(),
-                        directory -> new ReplicaFiles(directory).restoreEpochs());
+                        config, directory -> new ReplicaFiles(directory).restoreEpochs());
             }
         }
         CloseableStack parts = new CloseableStack();
@@ -90,7 +90,7 @@ public enum RoleKind {
 
     /** Returns the role's name in health checks. */
     private String name(CyxConfig config) {
-        return this == NODE ? config.node().id() : command();
+        return this == DISK ? config.disk().id() : command();
     }
 
     /**
@@ -107,10 +107,11 @@ public enum RoleKind {
             case BROKER, RELAY ->
                     throw new IllegalArgumentException(
                             "a " + command() + " must run in its own process");
-            case PLACEMENT -> PlacementRole.start(config, context);
-            case NODE -> NodeRole.start(config, context, false);
+            case METADATA -> PlacementRole.start(config, context);
+            case DISK -> NodeRole.start(config, context);
             case REPAIR -> RepairRole.start(config, context);
             case GATEWAY -> GatewayRole.start(config, context);
+            case WORKER -> WorkerRole.start(config, context);
             case CONSOLE -> ConsoleRole.start(config, context);
             case PROJECTION -> ProjectionRole.start(config, context);
             case NOTIFICATIONS -> NotificationsRole.start(config, context);

@@ -3,7 +3,7 @@ package io.cyxcloud.server.roles;
 import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.log.LogUnavailableException;
-import io.cyxcloud.server.process.StartupWatch;
+import io.cyxcloud.runtime.process.StartupWatch;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;

@@ -7,6 +7,7 @@ import io.cyxcloud.events.integrity.BindingEvent.LogRestored;
 import io.cyxcloud.events.integrity.BindingEvent.NodeBound;
 import io.cyxcloud.events.value.NodeId;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,16 +22,16 @@ class LogBindingsTest {
 
     @Test
     void aLogIsServedWhileMostNodesBelongToIt() {
-        assertThat(log.hold(List.of()).orElseThrow()).contains("the log is new");
+        assertThat(log.hold(List.of(), 1).orElseThrow()).contains("the log is new");
         log.apply(new NodeBound(A, "new"));
-        assertThat(log.hold(List.of(A))).isEmpty();
-        assertThat(log.hold(List.of(A, B)).orElseThrow())
+        assertThat(log.hold(List.of(A), 1)).isEmpty();
+        assertThat(log.hold(List.of(A, B), 1).orElseThrow())
                 .as("B outlived its log")
-                .contains("1 of 2", "log recover");
+                .contains("1 of 2", "cyxcloud recover");
         log.apply(new NodeBound(B, "old"));
-        assertThat(log.hold(List.of(A))).as("B refused to start").isPresent();
+        assertThat(log.hold(List.of(A), 1)).as("B refused to start").isPresent();
         log.apply(new NodeBound(C, "new"));
-        assertThat(log.hold(List.of(A, C))).isEmpty();
+        assertThat(log.hold(List.of(A, C), 1)).isEmpty();
     }
 
     @Test
@@ -43,10 +44,30 @@ class LogBindingsTest {
         assertThat(empty).isEmptyDirectory();
 
         log.apply(new LogRestored("old"));
-        assertThat(log.hold(List.of(A, B))).isEmpty();
+        assertThat(log.hold(List.of(A, B), 1)).isEmpty();
         assertThat(log.bind(both)).isEqualTo("new");
         LogBindings old = new LogBindings("old");
         old.apply(new LogRestored("older"));
         assertThat(old.bind(List.of(used))).as("the old brokers return").isEqualTo("new");
+    }
+
+    @Test
+    void replacedNodesThatStartFirstDoNotConfirmALog() {
+        log.apply(new NodeBound(A, "new"));
+        assertThat(log.hold(List.of(A), 3).orElseThrow()).contains("only 1 of 3");
+        log.apply(new NodeBound(B, "new"));
+        assertThat(log.hold(List.of(A, B), 3)).isEmpty();
+    }
+
+    @Test
+    void aFailedDiskStopsOnlyANodeWithoutAnother(@TempDir Path working) throws IOException {
+        Path unreadable = Files.createFile(working.resolve("file"));
+        Path readOnly = Path.of("/proc/self");
+        assertThatThrownBy(() -> log.bind(List.of(unreadable, readOnly)))
+                .isInstanceOf(IOException.class);
+
+        List<Path> all = List.of(unreadable, readOnly, working);
+        assertThat(new LogBindings("old").bind(all)).isEqualTo("old");
+        assertThat(log.bind(all)).isEqualTo("old");
     }
 }

@@ -3,15 +3,14 @@ package io.cyxcloud.server.roles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.runtime.config.ConfigLoader;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PlacementRoleTest {
     private static long cacheBytes(String setting, long memoryBytes) {
         return PlacementRole.cacheBytes(
-                new ConfigLoader().flags(List.of("placement.cache=" + setting)).load(),
-                memoryBytes);
+                new ConfigLoader().flags(List.of("metadata.cache=" + setting)).load(), memoryBytes);
     }
 
     @Test
@@ -24,6 +23,6 @@ class PlacementRoleTest {
     @Test
     void rejectsTooSmallCache() {
         assertThatThrownBy(() -> cacheBytes("1MiB", 32L << 30))
-                .hasMessage("placement.cache: expected 0, or 48MiB or more");
+                .hasMessage("metadata.cache: expected 0, or 48MiB or more");
     }
 }

@@ -1,8 +1,11 @@
 package io.cyxcloud.tools.archive;
 
-import io.cyxcloud.server.backup.BackupStore;
-import io.cyxcloud.server.backup.DirectoryBackupStore;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.DirectoryBackupStore;
+import io.cyxcloud.backup.format.EncryptedBackupStore;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.sections.KeySection;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.transfer.S3Bucket;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
@@ -23,12 +26,18 @@ public final class ArchiveLocation {
     private ArchiveLocation() {}
 
     /**
-     * Opens the archive without creating anything. For a bucket, the standard AWS environment
-     * variables supply the endpoint, region and credentials.
+     * Opens an export without creating anything. The cluster's key file encrypts it, and is read on
+     * first use. For a bucket, the standard AWS environment variables supply the endpoint, region
+     * and credentials.
      *
      * @throws OperatorException if a bucket is given and there are no credentials
      */
-    public static BackupStore open(String location) {
+    public static BackupStore open(String location, CyxConfig config) {
+        return new EncryptedBackupStore(
+                stored(location), KeySection.openOnFirstUse(config.ingest()));
+    }
+
+    private static BackupStore stored(String location) {
         return switch (TransferLocation.parse(location)) {
             case Local(Path directory) -> new DirectoryBackupStore(directory);
             case Remote prefix ->

@@ -1,6 +1,6 @@
 package io.cyxcloud.tools.archive;
 
-import io.cyxcloud.server.backup.BackupStore;
+import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.tools.transfer.S3Bucket;
 import java.io.IOException;
 import java.io.InterruptedIOException;

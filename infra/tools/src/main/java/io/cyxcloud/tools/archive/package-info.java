@@ -1,4 +1,4 @@
-/** Exports the event log to a directory or bucket. */
+/** The destinations of an export: a directory or a bucket. */
 @NullMarked
 package io.cyxcloud.tools.archive;
 

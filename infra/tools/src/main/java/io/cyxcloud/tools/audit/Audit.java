@@ -1,20 +1,16 @@
 package io.cyxcloud.tools.audit;
 
 import io.cyxcloud.events.object.UploadPart;
-import io.cyxcloud.events.query.ListedUpload;
-import io.cyxcloud.events.query.ListedVersion;
-import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
-import io.cyxcloud.events.query.PartPage;
-import io.cyxcloud.events.state.BucketRow;
-import io.cyxcloud.events.state.BucketState;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.RecordCopy;
 import io.cyxcloud.events.value.StreamManifest;
-import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.NoSuchBucketException;
+import io.cyxcloud.placement.api.query.ListedUpload;
+import io.cyxcloud.placement.api.query.ListedVersion;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.query.PartPage;
+import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.tools.audit.core.Finding;
 import io.cyxcloud.tools.audit.core.StreamUse;
@@ -39,17 +35,6 @@ public final class Audit {
     private static final Duration RECHECK_DELAY = Duration.ofSeconds(3);
 
     private static final int BUCKETS_PER_PAGE = 1_000;
-
-    /** It has no row in the metadata, but the log's backup in it needs the same checks. */
-    private static final BucketRow SYSTEM_BUCKET =
-            new BucketRow(
-                    SystemBucket.NAME,
-                    SystemBucket.ID,
-                    "",
-                    "",
-                    0,
-                    new BucketState.BucketActive(),
-                    new CommandId(SystemBucket.ID.value()));
 
     /**
      * The audit's counts and findings.
@@ -107,7 +92,8 @@ public final class Audit {
                         // unless it is resolved, a bucket whose deletion is pending looks deleted
                         .flatMap(listed -> metadata.resolve(listed.name()).stream());
         return run(
-                Stream.concat(Stream.of(SYSTEM_BUCKET), buckets).iterator(), nodes.map().nodes());
+                Stream.concat(Stream.of(BucketRow.SYSTEM), buckets).iterator(),
+                nodes.map().nodes());
     }
 
     /** Audits the streams that one bucket references. */
@@ -123,8 +109,7 @@ public final class Audit {
                 try {
                     BucketRow bucket = buckets.next();
                     scanner.scan(bucket, listed);
-                    scanner.scan(
-                            RecordCopy.with(bucket, "bucket", bucket.bucket().retained()), listed);
+                    scanner.scan(bucket.withBucket(bucket.bucket().retained()), listed);
                 } catch (NoSuchBucketException e) {
                     // the bucket was deleted during the audit
                 }

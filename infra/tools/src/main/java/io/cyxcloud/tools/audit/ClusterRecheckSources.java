@@ -1,7 +1,7 @@
 package io.cyxcloud.tools.audit;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
-import io.cyxcloud.events.query.HeldShard;
+import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;

@@ -1,8 +1,8 @@
 package io.cyxcloud.tools.audit;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.query.HeldShard;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
@@ -66,7 +66,7 @@ final class FindingRechecker {
             return switch (finding.kind()) {
                 // a late acknowledgement cannot explain corruption
                 case SHARD_CORRUPT -> List.of(finding);
-                case NODE_UNRESPONSIVE -> List.of(finding); // the node's shards were not compared
+                case DISK_UNRESPONSIVE -> List.of(finding); // the node's shards were not compared
                 case CHUNK_UNKNOWN, BELOW_QUORUM, INCOMPLETE, MISPLACED, OUTSIDE_REGION ->
                         chunk == null ? List.of(finding) : ofChunk(finding.use(), chunk);
                 case SHARD_ABSENT, SHARD_UNCOUNTED, SHARD_WRONG_SIZE ->

@@ -2,7 +2,7 @@ package io.cyxcloud.tools.audit;
 
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.placement.api.Metadata;
-import io.cyxcloud.server.wiring.MetadataShardSource;
+import io.cyxcloud.runtime.wiring.MetadataShardSource;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import io.cyxcloud.shardstore.reconcile.MetadataInventory;
 import io.cyxcloud.shardstore.reconcile.core.PairedInventories;

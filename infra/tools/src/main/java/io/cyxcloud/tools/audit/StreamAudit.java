@@ -1,10 +1,10 @@
 package io.cyxcloud.tools.audit;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.memory.BoundedMaps;
-import io.cyxcloud.events.query.HeldShard;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;

@@ -4,7 +4,7 @@ import io.cyxcloud.events.codec.EventSerde;
 import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.runtime.json.EventJson;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.header.Headers;

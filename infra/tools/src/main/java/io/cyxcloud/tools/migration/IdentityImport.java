@@ -1,19 +1,19 @@
 package io.cyxcloud.tools.migration;
 
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.api.AdminException;
+import io.cyxcloud.admin.api.Endpoint;
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.identity.PolicyApi;
+import io.cyxcloud.admin.identity.UserApi;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.IdentityLimits;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.jobs.migration.CanonicalSettings;
+import io.cyxcloud.jobs.migration.core.MigrationFinding;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import io.cyxcloud.s3.protocol.core.S3Exception;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.api.AdminException;
-import io.cyxcloud.server.admin.api.Endpoint;
-import io.cyxcloud.server.admin.api.None;
-import io.cyxcloud.server.admin.identity.PolicyApi;
-import io.cyxcloud.server.admin.identity.UserApi;
-import io.cyxcloud.server.migration.CanonicalSettings;
-import io.cyxcloud.server.migration.core.MigrationFinding;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.cyxcloud.tools.migration;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cyxcloud.s3.policy.core.AdminActions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,7 @@ final class MinioPolicies {
                 ArrayNode translated = copy.putArray("Action");
                 actions.stream()
                         .flatMap(action -> allows ? allowed(action) : denied(action))
+                        .filter(action -> !AdminActions.isUnknown(action))
                         .distinct()
                         .forEach(translated::add);
                 if (translated.isEmpty()) {

@@ -1,13 +1,14 @@
 package io.cyxcloud.tools.restore;
 
+import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.format.core.ExportOrder;
+import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.backup.format.core.StepManifest;
+import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.server.backup.BackupStore;
-import io.cyxcloud.server.backup.LogBackup;
-import io.cyxcloud.server.backup.core.ExportOrder;
-import io.cyxcloud.server.backup.core.LogId;
-import io.cyxcloud.server.backup.core.StepManifest;
-import io.cyxcloud.server.broker.recovery.PartitionRemains;
+import io.cyxcloud.kafka.recovery.PartitionRemains;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -19,7 +20,7 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /** Stands in for the backup of a log that has had none, so that its replicas supply everything. */
-public final class EmptyBackup {
+final class EmptyBackup {
     private EmptyBackup() {}
 
     /**
@@ -29,8 +30,7 @@ public final class EmptyBackup {
      * @return empty if there is a backup, or no replica. Also if a log was truncated: it has a
      *     backup, which cannot be read now
      */
-    public static Optional<RestorePlan> plan(BackupStore root, List<Path> replicas)
-            throws IOException {
+    static Optional<RestorePlan> plan(BackupStore root, List<Path> replicas) throws IOException {
         if (!LogBackup.logs(root).isEmpty()) {
             return Optional.empty();
         }
@@ -72,7 +72,6 @@ public final class EmptyBackup {
                                 true,
                                 "",
                                 "",
-                                0,
                                 0,
                                 starts,
                                 starts);

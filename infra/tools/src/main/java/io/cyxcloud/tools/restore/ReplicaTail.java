@@ -1,13 +1,18 @@
 package io.cyxcloud.tools.restore;
 
+import io.cyxcloud.backup.format.LogExport;
+import io.cyxcloud.backup.format.Offsets;
+import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.events.log.LoggedHeader;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.server.broker.recovery.PartitionRemains;
+import io.cyxcloud.kafka.broker.JournalFile;
+import io.cyxcloud.kafka.recovery.PartitionRemains;
+import io.cyxcloud.runtime.log.TopicDefinition;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,16 +22,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Continues a backup with the later records that replicas of its log still have (D425). Blocking
- * and not thread-safe.
+ * Continues a backup with the later records that replicas of its log still have. Blocking and not
+ * thread-safe.
  */
 public final class ReplicaTail {
     /** The folds write these again, so no effect is restored without its cause. */
@@ -47,14 +52,34 @@ public final class ReplicaTail {
      * @param unused the directories that belong to another log, or cannot be identified
      * @param movedCount the records that had reused offsets of the backup, and now follow it
      * @param losses the ranges of offsets that neither the backup nor a used replica has
+     * @param possibleLosses the places where more records may have been
      */
     public record Result(
             List<String> used,
             List<String> unused,
             long recordCount,
             long movedCount,
-            List<String> losses) {
-        static final Result NONE = new Result(List.of(), List.of(), 0, 0, List.of());
+            List<String> losses,
+            List<String> possibleLosses) {
+        /** Returns lines for the operator. */
+        List<String> describe() {
+            List<String> lines = new ArrayList<>();
+            lines.add(
+                    used.isEmpty()
+                            ? "later changes are lost"
+                            : "%d later records from %s"
+                                    .formatted(recordCount, String.join(", ", used)));
+            if (movedCount > 0) {
+                lines.add(movedCount + " of them were written after a loss, and are decided again");
+            }
+            if (!used.isEmpty() && losses.isEmpty() && possibleLosses.isEmpty()) {
+                lines.add("no record is missing up to the end of these replicas");
+            }
+            losses.forEach(loss -> lines.add("lost: " + loss));
+            possibleLosses.forEach(loss -> lines.add("possibly lost: " + loss));
+            unused.forEach(one -> lines.add("not recognized as a replica of this log: " + one));
+            return lines;
+        }
     }
 
     /** For each partition, which takes about 1 MB. */
@@ -85,43 +110,51 @@ public final class ReplicaTail {
     }
 
     private final RestorePlan plan;
-    private final List<Path> replicas;
-    private final Consumer<LoggedRecord> sink;
+    private final List<Path> replicas = new ArrayList<>();
+    private final List<String> unused = new ArrayList<>();
+    private final List<String> possibleLosses = new ArrayList<>();
     private final List<String> losses = new ArrayList<>();
     private long recordCount;
     private long movedCount;
 
-    private ReplicaTail(RestorePlan plan, List<Path> replicas, Consumer<LoggedRecord> sink) {
+    /** Selects the replicas of the plan's log among the directories of stopped brokers. */
+    ReplicaTail(RestorePlan plan, List<Path> directories) throws IOException {
         this.plan = plan;
-        this.replicas = replicas;
-        this.sink = sink;
+        String id = plan.backup().id().cluster();
+        for (Path directory : directories) {
+            if (JournalFile.needsReplay(directory)) {
+                possibleLosses.add(
+                        "the records in the journal of %s, which only the recovery itself replays"
+                                .formatted(directory));
+            }
+            if (PartitionRemains.hasTopic(directory, Topics.LOG_INTEGRITY.name(), id)) {
+                replicas.add(directory);
+            } else if (!isUnfinishedRecovery(directory)) {
+                unused.add(directory.toString());
+            }
+        }
     }
 
-    /**
-     * Passes the plan's records and then the later ones to a sink, in offset order within each
-     * partition.
-     *
-     * @param directories of stopped replicas of any logs
-     */
-    static Result readAll(RestorePlan plan, List<Path> directories, Consumer<LoggedRecord> sink)
-            throws IOException {
-        List<Path> used = plan.replicasAmong(directories);
-        List<String> unused =
-                directories.stream()
-                        .filter(one -> !used.contains(one))
-                        .map(Path::toString)
-                        .toList();
-        ReplicaTail tail = new ReplicaTail(plan, used, sink);
-        tail.read();
-        return new Result(
-                used.stream().map(Path::toString).toList(),
-                unused,
-                tail.recordCount,
-                tail.movedCount,
-                tail.losses);
+    /** Returns whether a source partition ends later in the backup than in the replicas. */
+    boolean isBehindBackup() throws IOException {
+        for (var end : Offsets.byPartition(plan.endOffsets()).entrySet()) {
+            if (!replicas.isEmpty()
+                    && Topics.hasReferencedOffsets(end.getKey().topic())
+                    && new PartitionRemains(replicas, end.getKey()).end() < end.getValue()) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    private void read() throws IOException {
+    /** Returns what {@link #read} has found. */
+    Result result() {
+        List<String> used = replicas.stream().map(Path::toString).toList();
+        return new Result(used, unused, recordCount, movedCount, losses, possibleLosses);
+    }
+
+    /** Passes the plan's records and then the later ones to a sink. Call it once. */
+    void read(Consumer<LoggedRecord> sink) throws IOException {
         Map<TopicPartition, Saved> saved = new HashMap<>();
         plan.readRecords(record -> {
             sink.accept(record);
@@ -134,13 +167,26 @@ public final class ReplicaTail {
                 for (int index = 0; index < ends.size(); index++) {
                     TopicPartition partition = new TopicPartition(topic.name(), index);
                     readAfter(
-                            partition, ends.get(index), saved.getOrDefault(partition, new Saved()));
+                            partition,
+                            ends.get(index),
+                            saved.getOrDefault(partition, new Saved()),
+                            sink);
                 }
             }
         }
     }
 
-    private void readAfter(TopicPartition partition, long end, Saved saved) throws IOException {
+    /** Such a log has never served a request. */
+    private static boolean isUnfinishedRecovery(Path directory) {
+        Predicate<String> has = topic -> PartitionRemains.partitionCount(directory, topic) > 0;
+        return Files.isReadable(directory)
+                && (has.test(TopicPrefix.add(TopicDefinition.IMPORT_UNFINISHED))
+                        || Topics.ALL.stream().map(Topic::name).noneMatch(has));
+    }
+
+    private void readAfter(
+            TopicPartition partition, long end, Saved saved, Consumer<LoggedRecord> sink)
+            throws IOException {
         PartitionRemains remains = new PartitionRemains(replicas, partition);
         long first = firstReusedOffset(partition, remains, end, saved);
         long shift = end - first;
@@ -157,11 +203,11 @@ public final class ReplicaTail {
                     }
                 });
         if (shift > 0) {
-            losses.add(
+            possibleLosses.add(
                     "%s: any records from offset %d on that it had before it lost its tail"
                             .formatted(partition, end));
         }
-        losses.addAll(remains.losses(first));
+        remains.findLosses(first, losses::add, possibleLosses::add);
     }
 
     /**
@@ -189,7 +235,8 @@ public final class ReplicaTail {
                 });
         long first = Math.min(later.get(), different.get());
         if (first > 0 && first < later.get() && first <= saved.timesByOffset.firstKey()) {
-            losses.add("%s: any records that reused offsets before %d".formatted(partition, first));
+            possibleLosses.add(
+                    "%s: any records that reused offsets before %d".formatted(partition, first));
         }
         return first;
     }
@@ -200,14 +247,11 @@ public final class ReplicaTail {
                 partition.partition(),
                 offset,
                 record.timestamp(),
-                bytes(Utils.toNullableArray(record.key())),
-                bytes(Utils.toNullableArray(record.value())),
+                LogExport.bytes(Utils.toNullableArray(record.key())),
+                LogExport.bytes(Utils.toNullableArray(record.value())),
                 Stream.of(record.headers())
-                        .map(header -> new LoggedHeader(header.key(), bytes(header.value())))
+                        .map(header ->
+                                new LoggedHeader(header.key(), LogExport.bytes(header.value())))
                         .toList());
-    }
-
-    private static @Nullable Bytes bytes(byte @Nullable [] content) {
-        return content == null ? null : Bytes.copyOf(content);
     }
 }

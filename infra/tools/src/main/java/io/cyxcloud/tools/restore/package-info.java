@@ -1,4 +1,4 @@
-/** Rebuilds the event log on new brokers from the cluster's backup or from an export. */
+/** Plans and runs a recovery from all that is left: backup, export and stopped replicas. */
 @NullMarked
 package io.cyxcloud.tools.restore;
 

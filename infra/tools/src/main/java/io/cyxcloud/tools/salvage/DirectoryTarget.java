@@ -1,7 +1,7 @@
 package io.cyxcloud.tools.salvage;
 
 import io.cyxcloud.events.file.DurableFiles;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;

@@ -1,7 +1,9 @@
 package io.cyxcloud.tools.salvage;
 
+import io.cyxcloud.events.object.AttributePath;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.StreamOrigin;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
@@ -46,11 +48,7 @@ public final class EndpointTarget implements SalvageTarget, AutoCloseable {
         transfers.upload(
                 file,
                 new Remote(origin.bucket(), origin.key()),
-                new Transfers.ObjectAttributes(
-                        origin.storageClass(),
-                        origin.headers(),
-                        origin.userMetadata(),
-                        origin.tags()));
+                AttributePath.SALVAGE.carry(origin.attributes(), ObjectAttributes.DEFAULT));
     }
 
     @Override
@@ -60,7 +58,7 @@ public final class EndpointTarget implements SalvageTarget, AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        transfers.close();
+
         endpoint.close();
         DirectoryTree.delete(scratch);
     }

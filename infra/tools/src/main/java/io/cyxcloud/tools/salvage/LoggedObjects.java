@@ -1,15 +1,19 @@
 package io.cyxcloud.tools.salvage;
 
+import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.core.StoreImage;
+import io.cyxcloud.backup.restore.RestorePlan;
+import io.cyxcloud.backup.restore.RestorePlanner;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.StreamOrigin;
-import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.SystemBucket;
+import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.bucket.BucketTables;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
@@ -19,12 +23,8 @@ import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
-import io.cyxcloud.server.backup.BackupStore;
-import io.cyxcloud.server.backup.core.StoreImage;
-import io.cyxcloud.server.context.CloseableStack;
-import io.cyxcloud.server.process.DirectoryTree;
-import io.cyxcloud.tools.restore.RestorePlan;
-import io.cyxcloud.tools.restore.RestorePlanner;
+import io.cyxcloud.runtime.context.CloseableStack;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
 import io.cyxcloud.tools.salvage.core.KnownVersions;
 import java.io.IOException;
@@ -149,9 +149,7 @@ final class LoggedObjects implements AutoCloseable {
         StandaloneRocksStore store = store(kind.store() + "-" + partition, opened);
         for (StoreImage image : plan.stores()) {
             if (image.store().equals(kind.store()) && image.partition() == partition) {
-                plan.readRows(
-                        image,
-                        row -> store.put(Bytes.wrap(row.key().toArray()), row.value().toArray()));
+                plan.backup().readRows(image, (key, value) -> store.put(Bytes.wrap(key), value));
             }
         }
         folds.put(
@@ -170,7 +168,7 @@ final class LoggedObjects implements AutoCloseable {
                 known.addInline(body.key());
                 var found =
                         new FoundVersion(
-                                StreamOrigin.of(name, key, version),
+                                StreamOrigin.of(name, key, version.attributes()),
                                 body.withoutCiphertext(),
                                 version.modifiedMs());
                 bySequence.add(Map.entry(row.sequence(), found));
@@ -190,7 +188,7 @@ final class LoggedObjects implements AutoCloseable {
             if (name != null) {
                 copies.add(
                         new FoundVersion(
-                                StreamOrigin.of(name, key, version),
+                                StreamOrigin.of(name, key, version.attributes()),
                                 version.body(),
                                 version.modifiedMs()));
             }
@@ -212,7 +210,7 @@ final class LoggedObjects implements AutoCloseable {
                                     StreamOrigin.of(
                                             Objects.requireNonNull(names.get(bucket)),
                                             key,
-                                            version),
+                                            version.attributes()),
                                     body,
                                     version.modifiedMs()));
                 });

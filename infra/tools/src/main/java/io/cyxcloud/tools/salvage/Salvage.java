@@ -2,6 +2,8 @@ package io.cyxcloud.tools.salvage;
 
 import static java.util.Objects.requireNonNull;
 
+import io.cyxcloud.backup.files.NodeFiles;
+import io.cyxcloud.backup.files.OfflineDisks;
 import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
@@ -16,8 +18,6 @@ import io.cyxcloud.ingest.keys.ClientKey;
 import io.cyxcloud.ingest.keys.KeyChoice;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.pack.PackedBodies;
-import io.cyxcloud.server.clusterfiles.NodeFiles;
-import io.cyxcloud.server.clusterfiles.OfflineDisks;
 import io.cyxcloud.tools.salvage.core.FoundCopies;
 import io.cyxcloud.tools.salvage.core.FoundObject;
 import io.cyxcloud.tools.salvage.core.FoundStream;
@@ -227,7 +227,7 @@ public final class Salvage implements AutoCloseable {
     }
 
     private KeyChoice key(FoundVersion version) {
-        return switch (version.origin().encryption()) {
+        return switch (version.origin().attributes().encryption()) {
             case null -> KeyChoice.DEFAULT;
             case Encryption.KmsEncryption named -> KeyChoice.named(named.name(), named.context());
             case Encryption.CustomerKeyEncryption fingerprint -> customerKey(fingerprint);

@@ -1,5 +1,7 @@
 package io.cyxcloud.tools.salvage;
 
+import io.cyxcloud.backup.files.OfflineDisks;
+import io.cyxcloud.backup.files.OfflineDisks.Reading;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.PackIndex;
@@ -19,8 +21,6 @@ import io.cyxcloud.ingest.pack.PackStore;
 import io.cyxcloud.ingest.read.LabelReader.LabelledChunk;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.placement.selection.core.StandardClass;
-import io.cyxcloud.server.clusterfiles.OfflineDisks;
-import io.cyxcloud.server.clusterfiles.OfflineDisks.Reading;
 import io.cyxcloud.tools.salvage.core.FoundStream;
 import io.cyxcloud.tools.salvage.core.PackedVersions;
 import java.io.IOException;

@@ -1,25 +1,30 @@
 package io.cyxcloud.tools.transfer;
 
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.events.object.Attribute;
+import io.cyxcloud.events.object.AttributePath;
+import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.jobs.copy.RemoteVersion;
+import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.core.TransferItem;
 import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
 /**
- * Moves files and objects. A source is deleted only after its copy succeeded, and only if it has
- * not changed meanwhile. Blocking.
+ * Moves files and objects. A source is deleted only after its copy was found to have everything
+ * that {@link AttributePath#MV} keeps, and only if it has not changed meanwhile. Blocking.
  */
 public final class Moves {
     private final Transfers transfers;
@@ -103,43 +108,61 @@ public final class Moves {
         switch (from) {
             case Local(Path file) -> {
                 TransferItem before = transfers.find(from);
-                transfers.copyData(from, to, item, progress);
+                transfers.upload(file, to, item, progress);
                 if (!before.equals(transfers.find(from))) {
                     throw changed(from);
                 }
                 Files.delete(file);
             }
             case Remote object -> {
-                HeadObjectResponse before = source.head(object, null);
-                transfers.copyData(from, to, item, progress);
-                if (to instanceof Local(Path file)) {
-                    try (FileChannel written = FileChannel.open(file)) {
-                        written.force(true);
-                    }
+                RemoteVersion before = transfers.read(AttributePath.MV, object, to);
+                requireKept(from, before.denied(), "cannot be read");
+                if (to instanceof Local) {
+                    requireKept(from, lostInFile(before), "cannot be stored in a file");
                 }
-                // Not every endpoint honors the condition on a delete.
-                HeadObjectResponse after = source.head(object, null);
-                if (!before.eTag().equals(after.eTag())
-                        || !before.lastModified().equals(after.lastModified())) {
+                transfers.copyObject(AttributePath.MV, object, before, to, item, progress);
+                // At another store, the condition on a delete covers at most the ETag.
+                if (!before.equals(transfers.read(AttributePath.MV, object, to))) {
                     throw changed(from);
                 }
-                delete(object, before.eTag());
+                delete(object, '"' + before.entityTag() + '"');
             }
         }
         progress.fileCompleted();
     }
 
+    /** Every object has a Content-Type, for which a file has its name. */
+    private static Set<Attribute> lostInFile(RemoteVersion object) {
+        ObjectAttributes all = object.attributes();
+        Map<Attribute, Boolean> isSet =
+                Map.of(
+                        Attribute.HEADERS,
+                                !Set.of("content-type").containsAll(all.headers().keySet()),
+                        Attribute.USER_METADATA, !all.userMetadata().isEmpty(),
+                        Attribute.TAGS, !all.tags().isEmpty(),
+                        Attribute.GRANTS, !object.sharedWith().isEmpty(),
+                        Attribute.ANNOTATIONS, !object.annotations().isEmpty());
+        return isSet.keySet().stream().filter(isSet::get).collect(Collectors.toSet());
+    }
+
+    private static void requireKept(TransferLocation from, Set<Attribute> lost, String reason) {
+        if (!lost.isEmpty()) {
+            throw new OperatorException(
+                    "%s was not deleted, because its %s %s. To accept the loss, use cp and then rm"
+                            .formatted(from, RemoteVersion.labels(lost), reason));
+        }
+    }
+
     private void delete(Remote object, @Nullable String etag) {
         try {
-            var _ =
-                    source.awaitWithTimeout(
-                            source.client()
-                                    .deleteObject(request ->
-                                            request.bucket(object.bucket())
-                                                    .key(object.key())
-                                                    .ifMatch(etag)));
+            source.call(
+                    object.request("DELETE", null)
+                            .withHeaders(etag == null ? Map.of() : Map.of("if-match", etag)),
+                    "");
         } catch (OperatorException e) {
-            if (etag == null || S3Endpoint.status(e) != HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
+            if (etag == null
+                    || RejectedRequestException.statusOf(e)
+                            != HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
                 throw new OperatorException(
                         "%s was copied, but not deleted: %s".formatted(object, e.getMessage()), e);
             }

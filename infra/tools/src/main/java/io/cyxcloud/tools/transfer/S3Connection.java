@@ -1,19 +1,27 @@
 package io.cyxcloud.tools.transfer;
 
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.jobs.s3client.http.RawS3Client;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.s3.auth.core.RequestSigner;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.Locale;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.utils.ProxyConfigProvider;
 
 /**
  * The settings with which a client reaches an endpoint.
@@ -25,6 +33,48 @@ public record S3Connection(
         String region,
         AwsCredentialsProvider credentials,
         @Nullable TrustManagerFactory trust) {
+    /** Returns a signer with the current credentials. */
+    public RequestSigner signer(String service) {
+        AwsCredentials key = credentials.resolveCredentials();
+        return new RequestSigner(
+                key.accessKeyId(),
+                key.secretAccessKey(),
+                key instanceof AwsSessionCredentials session ? session.sessionToken() : null,
+                region,
+                service);
+    }
+
+    RawS3Client open(Duration silenceMax) {
+        return RawS3Client.of(
+                new RawS3Client.Route(endpoint, () -> signer("s3"), trust, proxy(), silenceMax));
+    }
+
+    /** Reads the standard system properties and environment variables. */
+    private @Nullable URI proxy() {
+        ProxyConfigProvider proxy =
+                ProxyConfigProvider.fromSystemEnvironmentSettings(true, true, endpoint.getScheme());
+        String host = endpoint.getHost().toLowerCase(Locale.ROOT);
+        if (proxy == null
+                || proxy.host() == null
+                || proxy.nonProxyHosts().stream().anyMatch(host::matches)) {
+            return null;
+        }
+        try {
+            return new URI(
+                    "http",
+                    proxy.userName()
+                            .map(name -> name + ":" + proxy.password().orElse(""))
+                            .orElse(null),
+                    proxy.host(),
+                    proxy.port() > 0 ? proxy.port() : 80,
+                    null,
+                    null,
+                    null);
+        } catch (URISyntaxException e) {
+            throw new OperatorException("invalid proxy host " + proxy.host());
+        }
+    }
+
     /** Returns a TLS context that trusts the selected authorities. */
     public SSLContext sslContext() {
         try {

@@ -1,92 +1,63 @@
 package io.cyxcloud.tools.transfer;
 
-import io.cyxcloud.server.error.OperatorException;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.cyxcloud.jobs.copy.RemoteBucket;
+import io.cyxcloud.jobs.copy.Retries;
+import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
+import io.cyxcloud.jobs.copy.core.ListingPage;
+import io.cyxcloud.jobs.s3client.http.RawS3Client;
+import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
+import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.IsoTime;
+import io.cyxcloud.s3.protocol.core.XmlChildren;
+import io.cyxcloud.s3.protocol.core.XmlElement;
+import io.cyxcloud.s3.protocol.core.XmlWriter;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.core.TransferItem;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslProvider;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.URI;
+import java.nio.file.FileSystemException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
-import software.amazon.awssdk.core.async.AsyncResponseTransformer;
-import software.amazon.awssdk.http.nio.netty.NettyNioAsyncHttpClient;
-import software.amazon.awssdk.http.nio.netty.SdkEventLoopGroup;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.services.s3.S3AsyncClient;
-import software.amazon.awssdk.services.s3.S3AsyncClientBuilder;
-import software.amazon.awssdk.services.s3.model.Bucket;
-import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
-import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
-import software.amazon.awssdk.services.s3.model.ListBucketsResponse;
-import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
-import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
-import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
-import software.amazon.awssdk.services.s3.model.S3Exception;
-import software.amazon.awssdk.services.s3.model.S3Object;
-import software.amazon.awssdk.services.s3.model.Tag;
 
-/** A path-style client for an S3 endpoint. Blocking and thread-safe. */
+/**
+ * The requests of the commands to an S3 endpoint. They are repeated after transient failures, and
+ * then throw {@link OperatorException}. Blocking and thread-safe.
+ */
 public final class S3Endpoint implements AutoCloseable {
     /** The most keys that S3 deletes in one request. */
     public static final int DELETE_BATCH_MAX = 1_000;
 
-    private static final int BUCKETS_PER_PAGE = 10_000;
-    private static final int CONNECTIONS_MAX = 128;
-    private static final int CLOSE_MS_MAX = 5_000;
+    /** A busy endpoint can take long to acknowledge an upload. */
+    static final Duration SILENCE_MAX = Duration.ofMinutes(2);
 
-    /** The quiet period that lets closed connections finish their remaining events. */
-    private static final int QUIET_MS = 50;
-
-    static final long PART_BYTES = 16L << 20;
-
-    /** Larger objects are transferred in parts. */
-    static final long SINGLE_BYTES_MAX = 2 * PART_BYTES;
-
-    /** A busy endpoint can take longer than the SDK's default to acknowledge an upload. */
-    private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
-
-    /** Large multipart copies queue for pooled connections. */
-    private static final Duration CONNECTION_WAIT_MAX = Duration.ofMinutes(5);
-
-    /** The timeout of a request that transfers no object data, including the SDK's retries. */
-    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(1);
-
-    /**
-     * A dedicated event loop group, because the SDK's default adds two seconds to every command's
-     * shutdown. It has one thread: with several, the connection pool of SDK 2.59.7 can lose a
-     * request, which then waits until it times out.
-     */
-    @SuppressWarnings("deprecation") // The SDK does not support the newer event loop types.
-    private final EventLoopGroup threads =
-            new NioEventLoopGroup(1, new DefaultThreadFactory("s3-client", true));
-
-    private final S3AsyncClient client;
-    private final Duration requestTimeout;
+    private final RawS3Client client;
+    private final String region;
+    private final Duration silenceMax;
     private final Runnable onClose;
 
-    public S3Endpoint(URI endpoint, String region, AwsCredentialsProvider credentials) {
-        this(new S3Connection(endpoint, region, credentials, null));
-    }
+    /** A bucket in a listing. */
+    public record Bucket(String name, @Nullable Instant creationDate) {}
 
     public S3Endpoint(S3Connection connection) {
-        this(connection, REQUEST_TIMEOUT, () -> {}, S3Endpoint::useMultipart);
+        this(connection, () -> {});
     }
 
     /**
@@ -94,78 +65,15 @@ public final class S3Endpoint implements AutoCloseable {
      *
      * @param onClose runs after the client has closed
      */
-    public S3Endpoint(
-            URI endpoint, String region, AwsCredentialsProvider credentials, Runnable onClose) {
-        this(endpoint, region, credentials, REQUEST_TIMEOUT, onClose);
+    public S3Endpoint(S3Connection connection, Runnable onClose) {
+        this(connection, SILENCE_MAX, onClose);
     }
 
-    S3Endpoint(
-            URI endpoint,
-            String region,
-            AwsCredentialsProvider credentials,
-            Duration requestTimeout,
-            Runnable onClose) {
-        this(
-                new S3Connection(endpoint, region, credentials, null),
-                requestTimeout,
-                onClose,
-                S3Endpoint::useMultipart);
-    }
-
-    /** Creates a client with the given options in place of automatic multipart transfers. */
-    S3Endpoint(
-            URI endpoint,
-            String region,
-            AwsCredentialsProvider credentials,
-            Consumer<S3AsyncClientBuilder> options) {
-        this(
-                new S3Connection(endpoint, region, credentials, null),
-                REQUEST_TIMEOUT,
-                () -> {},
-                options);
-    }
-
-    private S3Endpoint(
-            S3Connection connection,
-            Duration requestTimeout,
-            Runnable onClose,
-            Consumer<S3AsyncClientBuilder> options) {
-        this.requestTimeout = requestTimeout;
+    S3Endpoint(S3Connection connection, Duration silenceMax, Runnable onClose) {
+        this.client = connection.open(silenceMax);
+        this.region = connection.region();
+        this.silenceMax = silenceMax;
         this.onClose = onClose;
-        URI endpoint = connection.endpoint();
-        TrustManagerFactory trust = connection.trust();
-        this.client =
-                S3AsyncClient.builder()
-                        .httpClientBuilder(
-                                NettyNioAsyncHttpClient.builder()
-                                        .sslProvider(tlsProvider(endpoint))
-                                        .tlsTrustManagersProvider(
-                                                trust == null ? null : trust::getTrustManagers)
-                                        .eventLoopGroup(SdkEventLoopGroup.create(threads))
-                                        .maxConcurrency(CONNECTIONS_MAX)
-                                        .readTimeout(SILENCE_MAX)
-                                        .writeTimeout(SILENCE_MAX)
-                                        .connectionAcquisitionTimeout(CONNECTION_WAIT_MAX))
-                        .endpointOverride(endpoint)
-                        .region(Region.of(connection.region()))
-                        .credentialsProvider(connection.credentials())
-                        .forcePathStyle(true)
-                        .applyMutation(options)
-                        .build();
-    }
-
-    /** The SDK's default loads the native TLS library, even for an endpoint without TLS. */
-    private static SslProvider tlsProvider(URI endpoint) {
-        return "http".equals(endpoint.getScheme())
-                ? SslProvider.JDK
-                : SslContext.defaultClientProvider();
-    }
-
-    private static void useMultipart(S3AsyncClientBuilder client) {
-        client.multipartEnabled(true)
-                .multipartConfiguration(parts ->
-                        parts.thresholdInBytes(SINGLE_BYTES_MAX)
-                                .minimumPartSizeInBytes(PART_BYTES));
     }
 
     /** Returns a provider of one fixed key pair. */
@@ -173,41 +81,51 @@ public final class S3Endpoint implements AutoCloseable {
         return StaticCredentialsProvider.create(AwsBasicCredentials.create(accessKey, secret));
     }
 
-    S3AsyncClient client() {
-        return client;
+    RemoteBucket bucket(String name) {
+        return RemoteBucket.current(client, name);
     }
 
     /** Passes every bucket of the caller to the sink, one page at a time. */
     public void buckets(Consumer<Bucket> sink) {
-        String next = null;
+        String token = null;
         do {
-            String token = next;
-            ListBucketsResponse page =
-                    awaitWithTimeout(
-                            client.listBuckets(list ->
-                                    list.maxBuckets(BUCKETS_PER_PAGE).continuationToken(token)));
-            page.buckets().forEach(sink);
-            next = page.continuationToken();
-        } while (next != null && !next.isEmpty());
+            XmlElement page =
+                    xml(
+                            S3Request.of("GET", "", "")
+                                    .with("max-buckets", "10000")
+                                    .with("continuation-token", token));
+            for (XmlElement bucket :
+                    page.all("Buckets").stream().flatMap(all -> all.children().stream()).toList()) {
+                String created = bucket.childText("CreationDate");
+                sink.accept(
+                        new Bucket(
+                                XmlChildren.required(bucket, "Name").text(),
+                                created == null
+                                        ? null
+                                        : Instant.ofEpochMilli(IsoTime.parse(created))));
+            }
+            token = page.childText("ContinuationToken");
+        } while (token != null && !token.isEmpty());
     }
 
-    /**
-     * Creates a bucket.
-     *
-     * @throws OperatorException if the name is taken or invalid
-     */
+    /** Creates a bucket in the signing region. */
     public void createBucket(String name) {
-        var _ = awaitWithTimeout(client.createBucket(request -> request.bucket(name)));
+        call(S3Request.of("PUT", name, ""), bucketConfiguration(region));
+    }
+
+    static String bucketConfiguration(String region) {
+        return region.equals("us-east-1")
+                ? ""
+                : XmlWriter.document("CreateBucketConfiguration")
+                        .text("LocationConstraint", region)
+                        .finish();
     }
 
     /** Enables versioning on a bucket. */
     public void enableVersioning(String bucket) {
-        var _ =
-                awaitWithTimeout(
-                        client.putBucketVersioning(request ->
-                                request.bucket(bucket)
-                                        .versioningConfiguration(
-                                                v -> v.status(BucketVersioningStatus.ENABLED))));
+        call(
+                S3Request.of("PUT", bucket, "").with("versioning", ""),
+                XmlWriter.document("VersioningConfiguration").text("Status", "Enabled").finish());
     }
 
     /**
@@ -216,92 +134,73 @@ public final class S3Endpoint implements AutoCloseable {
      * @param sink receives each object with its full key
      */
     public void list(Remote prefix, Consumer<TransferItem> sink) {
-        pages(prefix, null, page -> page.contents().forEach(object -> sink.accept(item(object))));
+        pages(prefix, false, Map.of())
+                .forEach(page -> page.versions().forEach(one -> sink.accept(item(one))));
     }
 
     /** Lists one level below a prefix. Deeper keys are reported as common prefixes. */
     public void listDirectory(
             Remote prefix, Consumer<String> directories, Consumer<TransferItem> sink) {
-        pages(
-                prefix,
-                "/",
-                page -> {
-                    page.commonPrefixes()
-                            .forEach(directory -> directories.accept(directory.prefix()));
-                    page.contents().forEach(object -> sink.accept(item(object)));
+        pages(prefix, false, Map.of("delimiter", "/"))
+                .forEach(page -> {
+                    page.prefixes().forEach(directories);
+                    page.versions().forEach(one -> sink.accept(item(one)));
                 });
     }
 
-    private static TransferItem item(S3Object object) {
-        return new TransferItem(object.key(), object.size(), object.lastModified().toEpochMilli());
+    private static TransferItem item(ListedKeyVersion object) {
+        return new TransferItem(object.key(), object.sizeBytes(), object.modifiedMs());
     }
 
-    private void pages(
-            Remote prefix, @Nullable String delimiter, Consumer<ListObjectsV2Response> sink) {
-        String next = null;
-        do {
-            String token = next;
-            ListObjectsV2Response page =
-                    awaitWithTimeout(
-                            client.listObjectsV2(list ->
-                                    list.bucket(prefix.bucket())
-                                            .prefix(prefix.key())
-                                            .delimiter(delimiter)
-                                            .continuationToken(token)));
-            sink.accept(page);
-            next = page.nextContinuationToken();
-        } while (next != null);
+    /** Requests each page when the stream reaches it. */
+    Stream<ListingPage> pages(Remote prefix, boolean versions, Map<String, String> query) {
+        RemoteBucket bucket = new RemoteBucket(client, prefix.bucket(), versions, false);
+        Function<Map<String, String>, Optional<ListingPage>> read =
+                position -> {
+                    Map<String, String> all = new TreeMap<>(query);
+                    all.putAll(position);
+                    return Optional.of(
+                            request(_ -> bucket.page(prefix.key(), all, DELETE_BATCH_MAX)));
+                };
+        return Stream.iterate(
+                        read.apply(Map.of()),
+                        Optional::isPresent,
+                        page ->
+                                page.map(ListingPage::next)
+                                        .filter(next -> !next.isEmpty())
+                                        .flatMap(read))
+                .map(Optional::orElseThrow);
     }
 
-    /**
-     * Returns an object's size and modification time.
-     *
-     * @throws OperatorException if the object does not exist
-     */
+    /** Returns an object's size and modification time. */
     public TransferItem find(Remote object) {
-        HeadObjectResponse head = head(object, null);
-        return new TransferItem(
-                object.key(), head.contentLength(), head.lastModified().toEpochMilli());
+        Headers head = head(object, null);
+        return item(request(_ -> RemoteBucket.described(object.key(), null, head)));
     }
 
-    /** Returns the metadata of an object, or of one of its versions. */
-    public HeadObjectResponse head(Remote object, @Nullable String versionId) {
-        if (object.key().isEmpty()) {
-            throw new OperatorException(object + " is a bucket: expected s3://BUCKET/KEY");
-        }
-        return awaitWithTimeout(
-                client.headObject(request ->
-                        request.bucket(object.bucket()).key(object.key()).versionId(versionId)));
+    /** Returns the headers of an object, or of one of its versions. */
+    public Headers head(Remote object, @Nullable String versionId) {
+        return request(_ -> client.call(object.request("HEAD", versionId)));
     }
 
     /**
      * Returns the tags of an object, or of one of its versions. An endpoint that does not implement
      * tagging has none.
      */
-    public List<Tag> tags(Remote object, @Nullable String versionId) {
-        try {
-            return awaitWithTimeout(
-                            client.getObjectTagging(request ->
-                                    request.bucket(object.bucket())
-                                            .key(object.key())
-                                            .versionId(versionId)))
-                    .tagSet();
-        } catch (OperatorException e) {
-            if (status(e) == HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
-                return List.of();
-            }
-            throw e;
+    public Map<String, String> tags(Remote object, @Nullable String versionId) {
+        Map<String, String> tags = new TreeMap<>();
+        for (XmlElement set :
+                request(_ ->
+                                bucket(object.bucket())
+                                        .xml(object.request("GET", versionId), "tagging"))
+                        .all("TagSet")) {
+            set.children()
+                    .forEach(tag ->
+                            tags.put(
+                                    XmlChildren.required(tag, "Key").text(),
+                                    Objects.toString(tag.childText("Value"), "")));
         }
-    }
-
-    /** Returns the HTTP status of a failed request, or 0 if there was no response. */
-    public static int status(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof S3Exception error) {
-                return error.statusCode();
-            }
-        }
-        return 0;
+        return tags;
     }
 
     /**
@@ -310,89 +209,103 @@ public final class S3Endpoint implements AutoCloseable {
      * @param range the value of a Range header, or null for all bytes
      */
     public InputStream read(Remote object, @Nullable String versionId, @Nullable String range) {
-        if (head(object, versionId).contentLength() == 0 && range == null) {
-            return InputStream.nullInputStream();
-        }
-        // With a range, the SDK sends one request instead of buffering parts.
-        return await(
-                client.getObject(
-                        request ->
-                                request.bucket(object.bucket())
-                                        .key(object.key())
-                                        .versionId(versionId)
-                                        .range(range == null ? "bytes=0-" : range),
-                        AsyncResponseTransformer.toBlockingInputStream()));
+        return request(_ ->
+                client.open(
+                        object.request("GET", versionId)
+                                .withHeaders(range == null ? Map.of() : Map.of("range", range))));
     }
 
     /** Deletes up to {@link #DELETE_BATCH_MAX} objects. Missing objects count as deleted. */
     public void delete(String bucket, List<String> keys) {
         deleteVersions(
                 bucket,
-                keys.stream().map(key -> ObjectIdentifier.builder().key(key).build()).toList());
+                keys.stream()
+                        .map(key -> new ListedKeyVersion(key, null, false, true, "", 0, 0))
+                        .toList());
     }
 
-    void deleteVersions(String bucket, List<ObjectIdentifier> all) {
-        var errors =
-                awaitWithTimeout(
-                                client.deleteObjects(request ->
-                                        request.bucket(bucket).delete(d -> d.objects(all))))
-                        .errors();
+    void deleteVersions(String bucket, List<ListedKeyVersion> all) {
+        XmlWriter xml = XmlWriter.document("Delete").text("Quiet", true);
+        for (ListedKeyVersion version : all) {
+            xml.open("Object").text("Key", version.key());
+            if (version.id() != null) {
+                xml.text("VersionId", version.id());
+            }
+            xml.close();
+        }
+        byte[] document = xml.finish().getBytes(UTF_8);
+        List<XmlElement> errors =
+                request(_ ->
+                                client.callXml(
+                                        S3Request.of("POST", bucket, "").with("delete", ""),
+                                        document))
+                        .root()
+                        .all("Error");
         if (!errors.isEmpty()) {
             throw new OperatorException(
                     "%d of %d objects could not be deleted: %s: %s"
                             .formatted(
                                     errors.size(),
                                     all.size(),
-                                    errors.getFirst().key(),
-                                    errors.getFirst().message()));
+                                    errors.getFirst().childText("Key"),
+                                    errors.getFirst().childText("Message")));
         }
     }
 
-    /** Waits with a timeout, because the SDK retries an unresponsive endpoint for minutes. */
-    <T> T awaitWithTimeout(CompletableFuture<T> future) {
-        return await(future.orTimeout(requestTimeout.toMillis(), TimeUnit.MILLISECONDS));
+    void call(S3Request request, String body) {
+        var _ = request(_ -> client.call(request, body.getBytes(UTF_8)));
     }
 
-    /**
-     * Waits for a response.
-     *
-     * @throws OperatorException if the request failed
-     */
-    static <T> T await(CompletableFuture<T> future) {
+    XmlElement xml(S3Request request) {
+        return request(_ -> client.readXml(request));
+    }
+
+    /** Runs a step that transfers no object data. It is not repeated after a timeout. */
+    <T> T request(Retries.Step<T> step) {
+        return transfer(isRetry -> {
+            long startNs = System.nanoTime();
+            try {
+                return step.run(isRetry);
+            } catch (IOException e) {
+                if (!(e instanceof RejectedRequestException)
+                        && System.nanoTime() - startNs >= silenceMax.toNanos()) {
+                    throw new OperatorException(
+                            "the endpoint did not respond; check that it is still running", e);
+                }
+                throw e;
+            }
+        });
+    }
+
+    /** Runs a step that may take any time. */
+    static <T> T transfer(Retries.Step<T> step) {
         try {
-            return future.join();
-        } catch (CompletionException e) {
-            throw new OperatorException(text(e.getCause() == null ? e : e.getCause()), e);
+            return Retries.of(step);
+        } catch (IOException e) {
+            throw new OperatorException(text(e), e);
         }
     }
 
-    static String text(Throwable failure) {
+    private static String text(IOException failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SSLHandshakeException) {
+                return "the TLS handshake failed (%s). For a private authority, set --ca-bundle or AWS_CA_BUNDLE"
+                        .formatted(cause.getMessage());
+            }
+        }
         return switch (failure) {
-            case NoSuchKeyException _ -> "there is no such object";
-            case S3Exception error -> text(error);
-            case TimeoutException _ ->
-                    "the endpoint did not respond; check that it is still running";
-            default ->
-                    failure.getCause() instanceof SSLHandshakeException handshake
-                            ? "the TLS handshake failed (%s). For a private authority, set --ca-bundle or AWS_CA_BUNDLE"
-                                    .formatted(handshake.getMessage())
-                            : String.valueOf(failure.getMessage());
+            // A response to HEAD has no error code.
+            case RejectedRequestException e
+                    when e.status() == 404 && Set.of("", "NoSuchKey").contains(e.code()) ->
+                    "there is no such object";
+            case FileSystemException _ -> failure.toString(); // Its message is only the path.
+            default -> String.valueOf(failure.getMessage());
         };
-    }
-
-    private static String text(S3Exception error) {
-        AwsErrorDetails details = error.awsErrorDetails();
-        return details == null
-                        || details.errorCode() == null // A response to HEAD has no error body.
-                ? "the endpoint returned HTTP " + error.statusCode()
-                : details.errorCode() + ": " + details.errorMessage();
     }
 
     @Override
     public void close() {
         client.close();
-        threads.shutdownGracefully(QUIET_MS, CLOSE_MS_MAX, TimeUnit.MILLISECONDS)
-                .awaitUninterruptibly(CLOSE_MS_MAX);
         onClose.run();
     }
 }

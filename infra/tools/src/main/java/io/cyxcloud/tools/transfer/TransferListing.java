@@ -1,6 +1,6 @@
 package io.cyxcloud.tools.transfer;
 
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.core.TransferItem;
@@ -40,9 +40,7 @@ final class TransferListing {
 
     private void add(Remote directory, TransferItem item) {
         String name = item.name().substring(directory.key().length());
-        if (!name.isEmpty() && !name.endsWith("/")) { // Skip directory markers.
-            add(new TransferItem(name, item.sizeBytes(), item.modifiedMs()));
-        }
+        add(new TransferItem(name, item.sizeBytes(), item.modifiedMs()));
     }
 
     private void scan(Path root) throws IOException {

@@ -1,7 +1,9 @@
 package io.cyxcloud.tools.transfer;
 
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** A source or destination given on the command line: a local path or {@code s3://BUCKET/KEY}. */
 public sealed interface TransferLocation {
@@ -24,6 +26,14 @@ public sealed interface TransferLocation {
         @Override
         public String toString() {
             return S3_SCHEME + bucket + "/" + key;
+        }
+
+        /** Returns a request for this object. Throws {@link OperatorException} for a bucket. */
+        public S3Request request(String method, @Nullable String versionId) {
+            if (key.isEmpty()) {
+                throw new OperatorException(this + " is a bucket: expected s3://BUCKET/KEY");
+            }
+            return S3Request.of(method, bucket, key).with("versionId", versionId);
         }
 
         /** Returns this location with a trailing slash, unless it is the entire bucket. */

@@ -1,60 +1,57 @@
 package io.cyxcloud.tools.transfer;
 
-import io.cyxcloud.events.file.DurableFiles;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.events.object.Attribute;
+import io.cyxcloud.events.object.AttributePath;
+import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.jobs.copy.CopyContext;
+import io.cyxcloud.jobs.copy.FileCopier;
+import io.cyxcloud.jobs.copy.RemoteBucket;
+import io.cyxcloud.jobs.copy.RemoteVersion;
+import io.cyxcloud.jobs.copy.VersionCopier;
+import io.cyxcloud.jobs.copy.VersionReader;
+import io.cyxcloud.jobs.copy.Written;
+import io.cyxcloud.jobs.s3client.http.RawS3Client;
+import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.s3.protocol.core.StorageClasses;
+import io.cyxcloud.s3.protocol.core.XmlChildren;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.core.MirrorPlan;
 import io.cyxcloud.tools.transfer.core.TransferItem;
-import io.vertx.core.Context;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.services.s3.model.PutObjectRequest;
-import software.amazon.awssdk.services.s3.model.Tag;
-import software.amazon.awssdk.services.s3.model.Tagging;
-import software.amazon.awssdk.transfer.s3.S3TransferManager;
-import software.amazon.awssdk.transfer.s3.progress.TransferListener;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import software.amazon.awssdk.core.internal.util.Mimetype;
 
 /**
  * Copies files and objects in parallel, using multipart transfers for large ones. A download
  * appears under its final name only when it is complete. Failures are reported and do not stop the
  * other copies. Blocking.
  */
-public final class Transfers implements AutoCloseable {
+public final class Transfers {
     private static final int PARALLELISM = 16;
+    private static final int PARTS_IN_FLIGHT = 4;
 
     private final S3Endpoint source;
     private final S3Endpoint endpoint;
     private final CopySettings settings;
-    private final ObjectCopier copier;
-    private final S3TransferManager manager;
 
     /** Transfers one item. */
     interface Step {
         void run(TransferItem item) throws IOException;
     }
-
-    /**
-     * An object's metadata.
-     *
-     * @param headers HTTP headers, by lower-case name
-     */
-    public record ObjectAttributes(
-            String storageClass,
-            Map<String, String> headers,
-            Map<String, String> userMetadata,
-            Map<String, String> tags) {}
 
     public Transfers(S3Endpoint endpoint) {
         this(endpoint, endpoint, new CopySettings(null, true));
@@ -70,33 +67,79 @@ public final class Transfers implements AutoCloseable {
         this.source = source;
         this.endpoint = endpoint;
         this.settings = settings;
-        this.copier = new ObjectCopier(source, endpoint, settings);
-        this.manager = S3TransferManager.builder().s3Client(endpoint.client()).build();
     }
 
     S3Endpoint source() {
         return source;
     }
 
+    /**
+     * Returns whether both endpoints serve the same bucket under this name. Two URLs can lead to
+     * one cluster, so it starts an upload at the target and looks for it at the source.
+     */
     boolean isSameBucket(Remote object) {
-        return copier.isSameBucket(object);
+        if (source.equals(endpoint)) {
+            return true;
+        }
+        String id =
+                XmlChildren.required(
+                                endpoint.xml(object.request("POST", null).with("uploads", "")),
+                                "UploadId")
+                        .text();
+        try {
+            var _ = source.xml(object.request("GET", null).with("uploadId", id));
+            return true;
+        } catch (OperatorException e) {
+            if (Set.of(400, 404).contains(RejectedRequestException.statusOf(e))) {
+                return false;
+            }
+            throw new OperatorException(
+                    "cannot check that the two endpoints are different stores (ListParts at the source: %s)"
+                            .formatted(e.getMessage()),
+                    e);
+        } finally {
+            endpoint.call(object.request("DELETE", null).with("uploadId", id), "");
+        }
     }
 
     /** Plans the changes that make {@code target} a mirror of {@code source}. */
     public MirrorPlan compare(TransferLocation source, TransferLocation target) throws IOException {
-        return MirrorPlan.of(list(source), TransferListing.of(target, endpoint));
+        SortedMap<String, TransferItem> wanted = list(source, target);
+        SortedMap<String, TransferItem> present = TransferListing.of(target, endpoint);
+        // A prefix that has only its own marker counts as empty.
+        wanted.values().removeIf(item -> item.name().isEmpty() && item.sizeBytes() == 0);
+        present.keySet().removeIf(name -> name.isEmpty() || !canHold(source, name));
+        return MirrorPlan.of(wanted, present);
     }
 
-    /** Plans a copy of everything in {@code source}. */
-    public MirrorPlan planFullCopy(TransferLocation source) throws IOException {
-        return MirrorPlan.of(list(source), new TreeMap<>());
-    }
-
-    private SortedMap<String, TransferItem> list(TransferLocation source) throws IOException {
+    /**
+     * Returns everything below a source, by name, except the empty directory markers that the
+     * target cannot hold.
+     *
+     * @throws OperatorException if such a marker has content
+     */
+    public SortedMap<String, TransferItem> list(TransferLocation source, TransferLocation target)
+            throws IOException {
         if (source instanceof Local(Path path) && !Files.isDirectory(path)) {
             throw new OperatorException(path + " is not a directory");
         }
-        return TransferListing.of(source, this.source);
+        SortedMap<String, TransferItem> items = TransferListing.of(source, this.source);
+        items.values().removeIf(item -> item.sizeBytes() == 0 && !canHold(target, item.name()));
+        for (String name : items.keySet()) {
+            if (!canHold(target, name)) {
+                throw new OperatorException(
+                        "%s has content, but would be a directory in %s. Rename it with mv first"
+                                .formatted(source.resolve(name), target));
+            }
+        }
+        return items;
+    }
+
+    /** A directory marker's name ends with a slash. That of the listed prefix itself is empty. */
+    private static boolean canHold(TransferLocation place, String name) {
+        return place instanceof Remote remote
+                ? !(remote.key() + name).isEmpty()
+                : !name.isEmpty() && !name.endsWith("/");
     }
 
     /**
@@ -166,111 +209,147 @@ public final class Transfers implements AutoCloseable {
             TransferItem item,
             TransferProgress progress)
             throws IOException {
-        copyData(source, target, item, progress);
+        switch (source) {
+            case Local(Path file) -> upload(file, target, item, progress);
+            case Remote object -> {
+                RemoteVersion original = read(AttributePath.CP, object, target);
+                copyObject(AttributePath.CP, object, original, target, item, progress);
+                if (!original.denied().isEmpty()) {
+                    progress.printLine(
+                            "%s: its %s cannot be read, so the copy may lack them"
+                                    .formatted(source, RemoteVersion.labels(original.denied())));
+                }
+            }
+        }
         progress.fileCompleted();
     }
 
-    /** Copies one file or object without counting it as completed. */
-    void copyData(
-            TransferLocation source,
+    /** Reads what a copy needs, and what a move would lose. */
+    RemoteVersion read(AttributePath path, Remote object, TransferLocation target) {
+        RemoteBucket bucket = source.bucket(object.bucket());
+
+        Predicate<Attribute> isWanted =
+                attribute ->
+                        path.keeps(attribute) && (attribute != Attribute.TAGS || settings.tags());
+        return source.request(_ ->
+                target instanceof Local && path == AttributePath.CP
+                        ? VersionReader.readContent(bucket, object.key())
+                        : VersionReader.read(bucket, object.key(), isWanted));
+    }
+
+    /** Copies an object. Throws if a copy in a bucket lacks an attribute that was read. */
+    void copyObject(
+            AttributePath path,
+            Remote from,
+            RemoteVersion original,
             TransferLocation target,
             TransferItem item,
-            TransferProgress progress)
-            throws IOException {
-        ByteProgressListener listener = new ByteProgressListener(progress);
-        switch (source) {
-            case Local(Path path) -> {
-                if (!(target instanceof Remote remote)) {
-                    throw new OperatorException("the source or the target must be s3://BUCKET/KEY");
-                }
-                upload(path, remote, listener);
-            }
-            case Remote remote -> {
-                switch (target) {
-                    case Local(Path path) -> download(remote, path, item, listener);
-                    case Remote to -> copier.copy(remote, to, listener::setTransferred);
-                }
-            }
+            TransferProgress progress) {
+        RemoteBucket bucket = source.bucket(from.bucket());
+        tracked(
+                item,
+                progress,
+                context -> {
+                    switch (target) {
+                        case Local(Path file) -> {
+                            var files = new FileCopier(bucket, context);
+                            var _ =
+                                    S3Endpoint.transfer(_ -> {
+                                        files.download(original, file, item.modifiedMs());
+                                        return file;
+                                    });
+                        }
+                        case Remote to -> {
+                            requireCopyable(from, original, to);
+                            RemoteBucket into = endpoint.bucket(to.bucket());
+                            write(
+                                    new VersionCopier(bucket, into, path, overrides(), context),
+                                    original,
+                                    to.key());
+                        }
+                    }
+                });
+    }
+
+    private void requireCopyable(Remote from, RemoteVersion original, Remote to) {
+        boolean isStreamed = !source.equals(endpoint);
+        // CopyObject copies the tags by itself, or fails.
+        if (original.denied().contains(Attribute.TAGS)
+                && (isStreamed || original.listed().etag().contains("-"))) {
+            throw new OperatorException(
+                    "cannot read the tags. To copy without them, use --no-tags");
         }
-        listener.setTransferred(item.sizeBytes());
+        if (isStreamed && from.equals(to) && original.hasAttachments() && isSameBucket(to)) {
+            throw new OperatorException(to + " is both the source and the destination");
+        }
     }
 
-    private void upload(Path file, Remote target, TransferListener listener) {
-        upload(
-                file,
-                PutObjectRequest.builder()
-                        .bucket(target.bucket())
-                        .key(target.key())
-                        .storageClass(settings.storageClass())
-                        .build(),
-                List.of(listener));
-    }
-
-    /** Uploads a file with the given metadata. */
-    public void upload(Path file, Remote target, ObjectAttributes attributes) {
-        Map<String, String> headers = attributes.headers();
-        PutObjectRequest request =
-                PutObjectRequest.builder()
-                        .bucket(target.bucket())
-                        .key(target.key())
-                        .storageClass(attributes.storageClass())
-                        .contentType(headers.get("content-type"))
-                        .contentEncoding(headers.get("content-encoding"))
-                        .contentLanguage(headers.get("content-language"))
-                        .contentDisposition(headers.get("content-disposition"))
-                        .cacheControl(headers.get("cache-control"))
-                        .websiteRedirectLocation(headers.get("x-amz-website-redirect-location"))
-                        .metadata(attributes.userMetadata())
-                        .tagging(tagging(attributes.tags()))
-                        .build();
-        upload(file, request, List.of());
-    }
-
-    private static @Nullable Tagging tagging(Map<String, String> tags) {
-        return tags.isEmpty()
-                ? null
-                : Tagging.builder()
-                        .tagSet(
-                                tags.entrySet().stream()
-                                        .map(tag ->
-                                                Tag.builder()
-                                                        .key(tag.getKey())
-                                                        .value(tag.getValue())
-                                                        .build())
-                                        .toList())
-                        .build();
-    }
-
-    private void upload(Path file, PutObjectRequest request, List<TransferListener> listeners) {
-        var _ =
-                S3Endpoint.await(
-                        manager.uploadFile(up ->
-                                        up.source(file)
-                                                .transferListeners(listeners)
-                                                .putObjectRequest(request))
-                                .completionFuture());
-    }
-
-    private void download(Remote source, Path file, TransferItem item, TransferListener listener)
-            throws IOException {
-        Path absolute = file.toAbsolutePath();
-        DurableFiles.createParents(absolute);
-        Path part = absolute.resolveSibling("." + UUID.randomUUID() + ".part");
+    private static void write(VersionCopier copier, RemoteVersion original, String key) {
+        Written written = S3Endpoint.transfer(_ -> copier.write(original, key, Map.of()));
         try {
             var _ =
-                    S3Endpoint.await(
-                            manager.downloadFile(down ->
-                                            down.destination(part)
-                                                    .addTransferListener(listener)
-                                                    .getObjectRequest(get ->
-                                                            get.bucket(source.bucket())
-                                                                    .key(source.key())))
-                                    .completionFuture());
-            Files.setLastModifiedTime(part, FileTime.fromMillis(item.modifiedMs()));
-            DurableFiles.move(part, absolute);
-        } finally {
-            Files.deleteIfExists(part);
+                    S3Endpoint.transfer(_ -> {
+                        copier.finish(original, key, written);
+                        return written;
+                    });
+        } catch (OperatorException e) {
+            if (copier.path() == AttributePath.MV
+                    || original.hasAttachments()
+                    || RejectedRequestException.statusOf(e) != 403) {
+                throw new OperatorException(
+                        "the content was copied, and its source was kept: " + e.getMessage(), e);
+            }
+            copier.context()
+                    .notes()
+                    .accept(key, "the copy was not checked, because reading it is denied");
         }
+    }
+
+    void upload(Path file, TransferLocation target, TransferItem item, TransferProgress progress) {
+        if (!(target instanceof Remote object)) {
+            throw new OperatorException("the source or the target must be s3://BUCKET/KEY");
+        }
+        ObjectAttributes attributes =
+                ObjectAttributes.DEFAULT.withMetadata(
+                        Map.of("content-type", Mimetype.getInstance().getMimetype(file)), Map.of());
+        tracked(item, progress, context -> upload(file, object, attributes, context));
+    }
+
+    /** Uploads a file with the given attributes, except for an ACL. */
+    public void upload(Path file, Remote target, ObjectAttributes attributes) {
+        upload(file, target, attributes, context(_ -> {}, (_, _) -> {}));
+    }
+
+    private void upload(
+            Path file, Remote target, ObjectAttributes attributes, CopyContext context) {
+        var _ =
+                S3Endpoint.transfer(_ ->
+                        new FileCopier(endpoint.bucket(target.bucket()), context)
+                                .upload(file, target.key(), attributes, overrides()));
+    }
+
+    private Map<String, String> overrides() {
+        return settings.storageClass() == null
+                ? Map.of()
+                : Map.of(StorageClasses.HEADER, settings.storageClass());
+    }
+
+    /** Reports the bytes of one copy, and in the end takes back those that were sent twice. */
+    private static void tracked(
+            TransferItem item, TransferProgress progress, Consumer<CopyContext> copy) {
+        AtomicLong counted = new AtomicLong();
+        copy.accept(
+                context(
+                        sizeBytes -> {
+                            counted.addAndGet(sizeBytes);
+                            progress.addBytes(sizeBytes);
+                        },
+                        (key, text) -> progress.printLine(key + ": " + text)));
+        progress.addBytes(item.sizeBytes() - counted.get());
+    }
+
+    private static CopyContext context(RawS3Client.Meter meter, BiConsumer<String, String> notes) {
+        return new CopyContext(meter, notes, new ConcurrentHashMap<>(), PARTS_IN_FLIGHT);
     }
 
     /** Deletes the given items below a location. */
@@ -298,29 +377,5 @@ public final class Transfers implements AutoCloseable {
                 }
             }
         }
-    }
-
-    /** Reports the progress of one copy, which may restart from zero. */
-    private static final class ByteProgressListener implements TransferListener {
-        private final TransferProgress progress;
-        private final AtomicLong bytes = new AtomicLong();
-
-        ByteProgressListener(TransferProgress progress) {
-            this.progress = progress;
-        }
-
-        void setTransferred(long now) {
-            progress.addBytes(now - bytes.getAndSet(now));
-        }
-
-        @Override
-        public void bytesTransferred(Context.BytesTransferred context) {
-            setTransferred(context.progressSnapshot().transferredBytes());
-        }
-    }
-
-    @Override
-    public void close() {
-        manager.close();
     }
 }

@@ -2,18 +2,18 @@ package io.cyxcloud.tools.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
-import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
-import io.cyxcloud.events.query.UploadPage;
-import io.cyxcloud.events.query.VersionPage;
-import io.cyxcloud.events.query.VersionsQuery;
-import io.cyxcloud.events.state.BucketRow;
-import io.cyxcloud.events.state.BucketState;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.placement.api.query.UploadPage;
+import io.cyxcloud.placement.api.query.VersionPage;
+import io.cyxcloud.placement.api.query.VersionsQuery;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.BucketState;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.query.HeldShard;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
@@ -151,7 +151,7 @@ class FindingRecheckerTest {
     @Test
     void dropsResolvedFindings() {
         for (FindingKind kind : FindingKind.values()) {
-            if (kind != FindingKind.SHARD_CORRUPT && kind != FindingKind.NODE_UNRESPONSIVE) {
+            if (kind != FindingKind.SHARD_CORRUPT && kind != FindingKind.DISK_UNRESPONSIVE) {
                 assertThat(new FakeSources().recheck(kind, use(1))).as(kind.name()).isEmpty();
                 assertThat(new FakeSources().recheck(kind, null)).as(kind.name()).isEmpty();
             }

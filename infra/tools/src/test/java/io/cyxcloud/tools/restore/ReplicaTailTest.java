@@ -2,13 +2,15 @@ package io.cyxcloud.tools.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.backup.format.DirectoryBackupStore;
+import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.format.SampleExport;
+import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.backup.restore.RestorePlan;
+import io.cyxcloud.backup.restore.RestorePlanner;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.server.backup.DirectoryBackupStore;
-import io.cyxcloud.server.backup.LogBackup;
-import io.cyxcloud.server.backup.SampleExport;
-import io.cyxcloud.server.backup.core.LogId;
-import io.cyxcloud.tools.reconcile.BackupLead;
+import io.cyxcloud.runtime.log.TopicDefinition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,9 +39,9 @@ class ReplicaTailTest {
     void damageThatTheBackupCoversLosesNothing() throws IOException {
         replica(LOG, damaged(0), batch(1), batch(2), batch(3));
 
-        assertThat(read().losses()).isEmpty();
+        assertThat(read().describe()).last().asString().startsWith("no record is missing");
         assertThat(later).containsExactly("2@2", "3@3");
-        assertThat(BackupLead.isAhead(plan(), replicas)).isFalse();
+        assertThat(new ReplicaTail(plan(), replicas).isBehindBackup()).isFalse();
     }
 
     @Test
@@ -47,9 +49,10 @@ class ReplicaTailTest {
         replica(LOG, batch(0), batch(1), damaged(2), batch(3), damaged(4), batch(5), damaged(6));
         replica(LOG, batch(0), batch(1), batch(2));
 
-        assertThat(read().losses())
-                .containsExactly(
-                        TOPIC + "-0: offsets 4 to 4", TOPIC + "-0: any records from offset 6 on");
+        assertThat(read().describe())
+                .endsWith(
+                        "lost: " + TOPIC + "-0: offsets 4 to 4",
+                        "possibly lost: " + TOPIC + "-0: any records from offset 6 on");
         assertThat(later).containsExactly("2@2", "3@3", "5@5");
     }
 
@@ -64,6 +67,15 @@ class ReplicaTailTest {
     }
 
     @Test
+    void doesNotReportTheRemainsOfAnInterruptedRecovery() throws IOException {
+        replica(new LogId(1, "partial"), batch(0));
+        Files.createDirectory(replicas.getLast().resolve(TopicDefinition.IMPORT_UNFINISHED + "-0"));
+        replicas.add(Files.createDirectory(directory.resolve("empty")));
+
+        assertThat(read().describe()).containsExactly("later changes are lost");
+    }
+
+    @Test
     void recordsAtReusedOffsetsFollowTheBackup() throws IOException {
         replica(LOG, batch(0), batch(1, 1, 10), batch(2, 1, 11));
 
@@ -71,7 +83,7 @@ class ReplicaTailTest {
 
         assertThat(later).containsExactly("2@10", "3@11");
         assertThat(result.movedCount()).isEqualTo(2);
-        assertThat(result.losses()).singleElement().asString().contains("from offset 2 on");
+        assertThat(result.possibleLosses()).singleElement().asString().contains("from offset 2 on");
     }
 
     @Test
@@ -86,8 +98,9 @@ class ReplicaTailTest {
     void aReplicaThatEndsBeforeTheBackupMayHaveLostMore() throws IOException {
         replica(LOG, batch(0));
 
-        assertThat(read().losses()).containsExactly(TOPIC + "-0: any records from offset 2 on");
-        assertThat(BackupLead.isAhead(plan(), replicas)).isTrue();
+        assertThat(read().possibleLosses())
+                .containsExactly(TOPIC + "-0: any records from offset 2 on");
+        assertThat(new ReplicaTail(plan(), replicas).isBehindBackup()).isTrue();
     }
 
     @Test
@@ -103,7 +116,7 @@ class ReplicaTailTest {
                 transactional(6),
                 batch(7));
 
-        assertThat(read().losses()).isEmpty();
+        assertThat(read().describe()).last().asString().startsWith("no record is missing");
         assertThat(later).containsExactly("4@4", "7@7");
     }
 
@@ -122,10 +135,11 @@ class ReplicaTailTest {
                         .toList();
         var _ = new SampleExport(backup().files().under("steps/")).add(1, true, saved);
         List<LoggedRecord> all = new ArrayList<>();
-        ReplicaTail.Result result = ReplicaTail.readAll(plan(), replicas, all::add);
+        ReplicaTail tail = new ReplicaTail(plan(), replicas);
+        tail.read(all::add);
         assertThat(all.subList(0, 2)).isEqualTo(saved);
         all.stream().skip(2).forEach(one -> later.add(one.offset() + "@" + one.timestampMs()));
-        return result;
+        return tail.result();
     }
 
     private void replica(LogId log, MemoryRecords... batches) throws IOException {

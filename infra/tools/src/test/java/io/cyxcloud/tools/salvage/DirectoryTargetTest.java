@@ -2,6 +2,7 @@ package io.cyxcloud.tools.salvage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.value.Bytes;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,8 +23,7 @@ class DirectoryTargetTest {
 
     private void store(DirectoryTarget target, String key, String text) throws IOException {
         Path file = Files.writeString(directory.resolve("brought back"), text);
-        StreamOrigin origin =
-                new StreamOrigin("photos", key, null, 0, Map.of(), Map.of(), Map.of(), null);
+        StreamOrigin origin = StreamOrigin.of("photos", key, ObjectAttributes.DEFAULT);
         Inline body = new Inline(KEY, Bytes.EMPTY, text.length());
         target.store(new FoundVersion(origin, body, 1_000_000), file);
     }

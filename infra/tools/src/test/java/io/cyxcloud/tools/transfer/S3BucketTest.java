@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs the AWS SDK against an endpoint that returns scripted status codes. */
+/** Runs against an endpoint that returns scripted status codes. */
 class S3BucketTest {
     private static final byte[] CONTENT = "content".getBytes(UTF_8);
 

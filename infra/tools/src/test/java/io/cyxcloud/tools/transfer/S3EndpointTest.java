@@ -3,7 +3,7 @@ package io.cyxcloud.tools.transfer;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -34,9 +34,12 @@ class S3EndpointTest {
         server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         endpoint =
                 new S3Endpoint(
-                        URI.create("http://127.0.0.1:" + server.getLocalPort()),
-                        "us-east-1",
-                        StaticCredentialsProvider.create(AwsBasicCredentials.create("key", "s")),
+                        new S3Connection(
+                                URI.create("http://127.0.0.1:" + server.getLocalPort()),
+                                "us-east-1",
+                                StaticCredentialsProvider.create(
+                                        AwsBasicCredentials.create("key", "s")),
+                                null),
                         Duration.ofSeconds(2),
                         () -> {});
         Thread responder = Thread.ofVirtual().start(this::respondOnce);

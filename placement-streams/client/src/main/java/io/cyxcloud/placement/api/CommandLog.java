@@ -22,6 +22,24 @@ public interface CommandLog {
         return OptionalLong.empty();
     }
 
+    /** Returns a view that runs a check before each append. It keeps no timestamps. */
+    default CommandLog fencedBy(Runnable check) {
+        CommandLog log = this;
+        return new CommandLog() {
+            @Override
+            public <T> CompletableFuture<LogPosition> append(
+                    Topic<T> topic, int partition, byte[] key, T value) {
+                check.run();
+                return log.append(topic, partition, key, value);
+            }
+
+            @Override
+            public int partitionCount(Topic<?> topic) {
+                return log.partitionCount(topic);
+            }
+        };
+    }
+
     static CommandLog of(EventLog log) {
         return new CommandLog() {
             @Override

@@ -1,9 +1,9 @@
 package io.cyxcloud.placement.api;
 
-import io.cyxcloud.events.query.Expiry;
-import io.cyxcloud.events.state.MarkerRow;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.CopyLease;
+import io.cyxcloud.placement.api.query.Expiry;
+import io.cyxcloud.placement.api.row.MarkerRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

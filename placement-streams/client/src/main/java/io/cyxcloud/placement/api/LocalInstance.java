@@ -1,6 +1,6 @@
 package io.cyxcloud.placement.api;
 
-import io.cyxcloud.events.query.MetadataTable;
+import io.cyxcloud.placement.api.query.MetadataTable;
 
 /** A placement instance that runs in the caller's process. Thread-safe. */
 public interface LocalInstance {

@@ -4,43 +4,12 @@ import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ForClone;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
-import io.cyxcloud.events.query.BucketReply;
-import io.cyxcloud.events.query.ChunkCoding;
-import io.cyxcloud.events.query.ChunkCount;
-import io.cyxcloud.events.query.CompactionReason;
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
-import io.cyxcloud.events.query.MetadataQuery.FindCloneSpace;
-import io.cyxcloud.events.query.MetadataQuery.FindClones;
-import io.cyxcloud.events.query.MetadataQuery.FindUnreplicated;
-import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
-import io.cyxcloud.events.query.MetadataResponse.CloneSpaceResponse;
-import io.cyxcloud.events.query.MetadataResponse.ClonesResponse;
-import io.cyxcloud.events.query.MetadataResponse.CodedStreamsResponse;
-import io.cyxcloud.events.query.MetadataResponse.GenerationsResponse;
-import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
-import io.cyxcloud.events.query.MetadataResponse.KeyUsesResponse;
-import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
-import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
-import io.cyxcloud.events.query.MetadataResponse.UnreplicatedResponse;
-import io.cyxcloud.events.query.ObjectPage;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.PartPage;
-import io.cyxcloud.events.query.StoredSize;
-import io.cyxcloud.events.query.StoredVersion;
-import io.cyxcloud.events.query.UploadPage;
-import io.cyxcloud.events.query.UploadsQuery;
-import io.cyxcloud.events.query.VersionPage;
-import io.cyxcloud.events.query.VersionsQuery;
-import io.cyxcloud.events.state.AnnotationRow;
-import io.cyxcloud.events.state.BucketRow;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.SettingRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
@@ -48,6 +17,40 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.query.BucketReply;
+import io.cyxcloud.placement.api.query.ChunkCoding;
+import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.api.query.CompactionReason;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindCloneSpace;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
+import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.CloneSpaceResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ClonesResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.CodedStreamsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.GenerationsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.JobsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.KeyUsesResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.PacksResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
+import io.cyxcloud.placement.api.query.ObjectPage;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.PartPage;
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.query.StoredVersion;
+import io.cyxcloud.placement.api.query.UploadPage;
+import io.cyxcloud.placement.api.query.UploadsQuery;
+import io.cyxcloud.placement.api.query.VersionPage;
+import io.cyxcloud.placement.api.query.VersionsQuery;
+import io.cyxcloud.placement.api.row.AnnotationRow;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.SettingRow;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -116,6 +119,16 @@ public interface Metadata extends AutoCloseable {
     /** Returns a bucket's configuration document, if it is set. */
     Optional<SettingRow> setting(String name, BucketSetting setting);
 
+    /** Returns one page of jobs. */
+    JobsResponse jobs(FindJobs query);
+
+    /** Returns the job with this id, if it exists. */
+    default Optional<JobRow> job(String id) {
+        return jobs(new FindJobs(id, "", false, 1)).rows().stream()
+                .filter(job -> job.id().equals(id))
+                .findFirst();
+    }
+
     /**
      * Deletes an empty bucket by running the fencing protocol. May be rejected with {@code
      * NO_SUCH_BUCKET}, {@code BUCKET_NOT_EMPTY}, or {@code DELETION_SUPERSEDED} if another deletion
@@ -170,11 +183,24 @@ public interface Metadata extends AutoCloseable {
     Optional<List<AnnotationRow>> annotations(
             BucketId bucket, String key, ObjectRow version, @Nullable String name);
 
+    /**
+     * Returns the annotations that a version had at a log time in Unix ms, without inline bytes, or
+     * empty if the time has left the history.
+     */
+    Optional<List<AnnotationRow>> annotationsAsOf(
+            BucketId bucket, String key, ObjectRow version, long timeMs);
+
     /** Returns the total stored size of the given buckets. */
     StoredSize size(List<BucketId> buckets);
 
     /** Returns the history that all partitions retain. */
     RetainedHistory history();
+
+    /**
+     * Returns whether a key was written, changed or deleted after some {@link
+     * RetainedHistory#endsMs}. A deletion is known only while it is in the history.
+     */
+    boolean hasChangedSince(BucketId bucket, String key, List<Long> endsMs);
 
     /** Returns a page of the bucket's versions, merged from all partitions. */
     VersionPage versions(VersionsQuery query);
@@ -326,6 +352,12 @@ public interface Metadata extends AutoCloseable {
      * name is reused. The view needs no closing.
      */
     Metadata pinnedTo(BucketRow bucket);
+
+    /**
+     * Returns a view that runs a check right before it appends each command. The check throws to
+     * prevent that. The view needs no closing.
+     */
+    Metadata fencedBy(Runnable check);
 
     /**
      * Returns a read-only view whose results may be stale. Owners respond from their current state

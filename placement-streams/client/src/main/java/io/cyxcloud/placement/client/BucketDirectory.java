@@ -2,11 +2,11 @@ package io.cyxcloud.placement.client;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.cyxcloud.events.query.MetadataQuery.FindBucket;
-import io.cyxcloud.events.query.MetadataResponse.BucketResponse;
-import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBucket;
+import io.cyxcloud.placement.api.query.MetadataResponse.BucketResponse;
+import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import java.util.Optional;

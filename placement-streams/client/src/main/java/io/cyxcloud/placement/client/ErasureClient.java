@@ -1,14 +1,14 @@
 package io.cyxcloud.placement.client;
 
-import io.cyxcloud.events.query.MetadataQuery.FindErasures;
-import io.cyxcloud.events.query.MetadataQuery.FindRemnants;
-import io.cyxcloud.events.query.MetadataQuery.FindSharedErasures;
-import io.cyxcloud.events.query.MetadataResponse.ErasuresResponse;
-import io.cyxcloud.events.query.MetadataResponse.RemnantsResponse;
-import io.cyxcloud.events.query.MetadataResponse.SharedErasuresResponse;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindErasures;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindSharedErasures;
+import io.cyxcloud.placement.api.query.MetadataResponse.ErasuresResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.RemnantsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.SharedErasuresResponse;
 import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.HttpRoute;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;

@@ -1,17 +1,17 @@
 package io.cyxcloud.placement.client;
 
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
-import io.cyxcloud.events.query.MetadataQuery.FindPackMembers;
-import io.cyxcloud.events.query.MetadataQuery.FindPackedVersions;
-import io.cyxcloud.events.query.MetadataQuery.RelocationQuery;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.PackMembersResponse;
-import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.PackMember;
-import io.cyxcloud.events.query.StoredVersion;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindPackMembers;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindPackedVersions;
+import io.cyxcloud.placement.api.query.MetadataQuery.RelocationQuery;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.PackMembersResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.PackMember;
+import io.cyxcloud.placement.api.query.StoredVersion;
 import io.cyxcloud.placement.client.routing.CommandExecutor;
 import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;

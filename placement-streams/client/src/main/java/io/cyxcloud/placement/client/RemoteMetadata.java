@@ -26,7 +26,7 @@ public final class RemoteMetadata {
     public static Metadata connect(
             List<QueryEndpoint> instances, TlsFiles tls, EventLog log, Duration deadline) {
         if (instances.isEmpty()) {
-            throw new IllegalArgumentException("expected the address of a placement instance");
+            throw new IllegalArgumentException("expected the address of a metadata instance");
         }
         return new RoutedMetadata(new HttpRoute(instances, tls), CommandLog.of(log), deadline);
     }

@@ -10,77 +10,6 @@ import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ForClone;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
-import io.cyxcloud.events.query.BucketReply;
-import io.cyxcloud.events.query.BucketReply.BucketDone;
-import io.cyxcloud.events.query.BucketReply.BucketRejected;
-import io.cyxcloud.events.query.ChunkCoding;
-import io.cyxcloud.events.query.ChunkCount;
-import io.cyxcloud.events.query.CompactionReason;
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.query.ListedObject;
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataQuery.FindAnnotations;
-import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
-import io.cyxcloud.events.query.MetadataQuery.FindChunkCounts;
-import io.cyxcloud.events.query.MetadataQuery.FindChunks;
-import io.cyxcloud.events.query.MetadataQuery.FindCloneSpace;
-import io.cyxcloud.events.query.MetadataQuery.FindClones;
-import io.cyxcloud.events.query.MetadataQuery.FindCodedStreams;
-import io.cyxcloud.events.query.MetadataQuery.FindDueTransitions;
-import io.cyxcloud.events.query.MetadataQuery.FindGenerations;
-import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
-import io.cyxcloud.events.query.MetadataQuery.FindHistory;
-import io.cyxcloud.events.query.MetadataQuery.FindInlineVersions;
-import io.cyxcloud.events.query.MetadataQuery.FindKeyUses;
-import io.cyxcloud.events.query.MetadataQuery.FindObject;
-import io.cyxcloud.events.query.MetadataQuery.FindObjectAsOf;
-import io.cyxcloud.events.query.MetadataQuery.FindPacks;
-import io.cyxcloud.events.query.MetadataQuery.FindParts;
-import io.cyxcloud.events.query.MetadataQuery.FindSetting;
-import io.cyxcloud.events.query.MetadataQuery.FindStoredSize;
-import io.cyxcloud.events.query.MetadataQuery.FindUnreplicated;
-import io.cyxcloud.events.query.MetadataQuery.ListClaims;
-import io.cyxcloud.events.query.MetadataQuery.ListObjects;
-import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
-import io.cyxcloud.events.query.MetadataQuery.ListUploads;
-import io.cyxcloud.events.query.MetadataQuery.ListVersions;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.AnnotationsResponse;
-import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
-import io.cyxcloud.events.query.MetadataResponse.ChunkCountsResponse;
-import io.cyxcloud.events.query.MetadataResponse.ChunksResponse;
-import io.cyxcloud.events.query.MetadataResponse.CloneSpaceResponse;
-import io.cyxcloud.events.query.MetadataResponse.ClonesResponse;
-import io.cyxcloud.events.query.MetadataResponse.CodedStreamsResponse;
-import io.cyxcloud.events.query.MetadataResponse.GenerationsResponse;
-import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
-import io.cyxcloud.events.query.MetadataResponse.HistoryResponse;
-import io.cyxcloud.events.query.MetadataResponse.KeyUsesResponse;
-import io.cyxcloud.events.query.MetadataResponse.ObjectPageResponse;
-import io.cyxcloud.events.query.MetadataResponse.ObjectResponse;
-import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
-import io.cyxcloud.events.query.MetadataResponse.PartsResponse;
-import io.cyxcloud.events.query.MetadataResponse.SettingResponse;
-import io.cyxcloud.events.query.MetadataResponse.StoredSizeResponse;
-import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
-import io.cyxcloud.events.query.MetadataResponse.UnreplicatedResponse;
-import io.cyxcloud.events.query.MetadataResponse.UploadPageResponse;
-import io.cyxcloud.events.query.MetadataResponse.VersionPageResponse;
-import io.cyxcloud.events.query.ObjectPage;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.PartPage;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.query.StoredSize;
-import io.cyxcloud.events.query.StoredVersion;
-import io.cyxcloud.events.query.UploadPage;
-import io.cyxcloud.events.query.UploadsQuery;
-import io.cyxcloud.events.query.VersionPage;
-import io.cyxcloud.events.query.VersionsQuery;
-import io.cyxcloud.events.state.AnnotationRow;
-import io.cyxcloud.events.state.BucketRow;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.SettingRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
@@ -96,6 +25,81 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.api.RetainedHistory;
+import io.cyxcloud.placement.api.query.BucketReply;
+import io.cyxcloud.placement.api.query.BucketReply.BucketDone;
+import io.cyxcloud.placement.api.query.BucketReply.BucketRejected;
+import io.cyxcloud.placement.api.query.ChunkCoding;
+import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.api.query.CompactionReason;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ListedObject;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindAnnotations;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindChunkCounts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindChunks;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindCloneSpace;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindCodedStreams;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDueTransitions;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindGenerations;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindHeldShards;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindHistory;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindInlineVersions;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindKeyUses;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindLastChange;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindPacks;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindParts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindSetting;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindStoredSize;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListClaims;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListUploads;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListVersions;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.AnnotationsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunksResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.CloneSpaceResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ClonesResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.CodedStreamsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.GenerationsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.HistoryResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.JobsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.KeyUsesResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.LastChangeResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ObjectPageResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ObjectResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.PacksResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.PartsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.SettingResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.StoredSizeResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UploadPageResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.VersionPageResponse;
+import io.cyxcloud.placement.api.query.ObjectPage;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.PartPage;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.query.StoredVersion;
+import io.cyxcloud.placement.api.query.UploadPage;
+import io.cyxcloud.placement.api.query.UploadsQuery;
+import io.cyxcloud.placement.api.query.VersionPage;
+import io.cyxcloud.placement.api.query.VersionsQuery;
+import io.cyxcloud.placement.api.row.AnnotationRow;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.SettingRow;
 import io.cyxcloud.placement.client.routing.CommandExecutor;
 import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
@@ -156,14 +160,15 @@ public final class RoutedMetadata implements Metadata {
 
     /**
      * Creates a client that shares the query client and clock of another but has its own bucket
-     * directory.
+     * directory or executor.
      */
-    private RoutedMetadata(RoutedMetadata source, BucketDirectory buckets) {
+    private RoutedMetadata(
+            RoutedMetadata source, BucketDirectory buckets, CommandExecutor commands) {
         this.route = source.route;
         this.log = source.log;
         this.clock = source.clock;
         this.client = source.client;
-        this.commands = source.commands;
+        this.commands = commands;
         this.buckets = buckets;
         this.writes = new FenceAwareWrites(client, commands, buckets, Clock.systemUTC());
         this.deletion = source.deletion;
@@ -217,6 +222,11 @@ public final class RoutedMetadata implements Metadata {
                                 SettingResponse.class,
                                 Deadline.in(deadline))
                         .row());
+    }
+
+    @Override
+    public JobsResponse jobs(FindJobs query) {
+        return client.query(query, JobsResponse.class, Deadline.in(deadline));
     }
 
     @Override
@@ -300,6 +310,17 @@ public final class RoutedMetadata implements Metadata {
     @Override
     public Optional<List<AnnotationRow>> annotations(
             BucketId bucket, String key, ObjectRow version, @Nullable String name) {
+        return findAnnotations(bucket, key, version, name, 0);
+    }
+
+    @Override
+    public Optional<List<AnnotationRow>> annotationsAsOf(
+            BucketId bucket, String key, ObjectRow version, long timeMs) {
+        return findAnnotations(bucket, key, version, null, timeMs);
+    }
+
+    private Optional<List<AnnotationRow>> findAnnotations(
+            BucketId bucket, String key, ObjectRow version, @Nullable String name, long asOfMs) {
         Deadline until = Deadline.in(deadline);
         var exact = new ExactVersion(version.sequence(), version.id());
         return inBucket(
@@ -308,7 +329,7 @@ public final class RoutedMetadata implements Metadata {
                 id -> {
                     var query =
                             new FindAnnotations(
-                                    commands.partitionOf(id, key), id, key, exact, name);
+                                    commands.partitionOf(id, key), id, key, exact, name, asOfMs);
                     var response = client.query(query, AnnotationsResponse.class, until);
                     return new FencedRead<>(
                             response.exists() ? Optional.of(response.rows()) : Optional.empty(),
@@ -341,7 +362,15 @@ public final class RoutedMetadata implements Metadata {
                 queryAllPartitions(FindHistory::new, HistoryResponse.class, Deadline.in(deadline));
         return new RetainedHistory(
                 retained.stream().mapToLong(HistoryResponse::fromMs).max().orElse(0),
-                retained.stream().mapToLong(HistoryResponse::historyWindowMs).min().orElse(0));
+                retained.stream().mapToLong(HistoryResponse::historyWindowMs).min().orElse(0),
+                retained.stream().map(HistoryResponse::historyMs).toList());
+    }
+
+    @Override
+    public boolean hasChangedSince(BucketId bucket, String key, List<Long> endsMs) {
+        var query = new FindLastChange(commands.partitionOf(bucket, key), bucket, key);
+        return client.query(query, LastChangeResponse.class, Deadline.in(deadline)).historyMs()
+                > endsMs.get(query.partition());
     }
 
     @Override
@@ -404,7 +433,12 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public Metadata pinnedTo(BucketRow bucket) {
-        return new RoutedMetadata(this, BucketDirectory.pinnedTo(client, bucket));
+        return new RoutedMetadata(this, BucketDirectory.pinnedTo(client, bucket), commands);
+    }
+
+    @Override
+    public Metadata fencedBy(Runnable check) {
+        return new RoutedMetadata(this, buckets, new CommandExecutor(log.fencedBy(check), client));
     }
 
     @Override

@@ -2,15 +2,15 @@ package io.cyxcloud.placement.client;
 
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
-import io.cyxcloud.events.query.MetadataQuery.FindSharedErasures;
-import io.cyxcloud.events.query.MetadataResponse.SharedErasuresResponse;
-import io.cyxcloud.events.query.SharedErasure;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindSharedErasures;
+import io.cyxcloud.placement.api.query.MetadataResponse.SharedErasuresResponse;
+import io.cyxcloud.placement.api.query.SharedErasure;
 import io.cyxcloud.placement.client.routing.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.cyxcloud.placement.client;
 
-import io.cyxcloud.events.query.MetadataQuery.FindDigest;
-import io.cyxcloud.events.query.MetadataResponse.DigestResponse;
-import io.cyxcloud.events.query.MetadataTable;
-import io.cyxcloud.events.query.PartitionDigest;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDigest;
+import io.cyxcloud.placement.api.query.MetadataResponse.DigestResponse;
+import io.cyxcloud.placement.api.query.MetadataTable;
+import io.cyxcloud.placement.api.query.PartitionDigest;
 import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.HttpRoute;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;

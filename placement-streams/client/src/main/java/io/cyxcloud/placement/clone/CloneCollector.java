@@ -1,13 +1,13 @@
 package io.cyxcloud.placement.clone;
 
-import io.cyxcloud.events.query.CloneStatus;
-import io.cyxcloud.events.query.MetadataQuery.FindClones;
-import io.cyxcloud.events.query.MetadataResponse.ClonesResponse;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.Clone;
 import io.cyxcloud.events.value.CloneState;
 import io.cyxcloud.events.value.CloneStep;
+import io.cyxcloud.placement.api.query.CloneStatus;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
+import io.cyxcloud.placement.api.query.MetadataResponse.ClonesResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;

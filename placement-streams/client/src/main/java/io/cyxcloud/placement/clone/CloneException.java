@@ -1,6 +1,6 @@
 package io.cyxcloud.placement.clone;
 
-import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.placement.api.query.Rejection;
 
 /** A change of a snapshot or fork was rejected. The message is meant for its user. */
 public final class CloneException extends RuntimeException {

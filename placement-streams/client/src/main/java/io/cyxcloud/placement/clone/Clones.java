@@ -3,14 +3,6 @@ package io.cyxcloud.placement.clone;
 import io.cyxcloud.events.object.ObjectCommand.ChangeClone;
 import io.cyxcloud.events.object.ObjectCommand.CreateClone;
 import io.cyxcloud.events.object.ObjectCommand.ForClone;
-import io.cyxcloud.events.query.CloneStatus;
-import io.cyxcloud.events.query.MetadataQuery.FindCloneSpace;
-import io.cyxcloud.events.query.MetadataQuery.FindClones;
-import io.cyxcloud.events.query.MetadataResponse.CloneSpaceResponse;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.query.StoredSize;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.Clone;
@@ -18,6 +10,14 @@ import io.cyxcloud.events.value.CloneState;
 import io.cyxcloud.events.value.CloneStep;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.CloneStatus;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindCloneSpace;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
+import io.cyxcloud.placement.api.query.MetadataResponse.CloneSpaceResponse;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.query.StoredSize;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +89,13 @@ public record Clones(Metadata metadata) {
     void drop(BucketId source, BucketId id, CloneStep first) {
         step(FIRST, source, id, first, 0);
         step(partitions(), source, id, CloneStep.ABORT, 0);
+    }
+
+    /** Returns whether the bucket of a fork exists. */
+    public boolean hasBucket(Clone fork) {
+        return metadata.bucket(fork.name())
+                .filter(row -> row.bucket().equals(fork.id()))
+                .isPresent();
     }
 
     public Optional<Clone> findSnapshot(BucketId source, String name) {

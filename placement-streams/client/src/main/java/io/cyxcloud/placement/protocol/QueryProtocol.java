@@ -2,8 +2,8 @@ package io.cyxcloud.placement.protocol;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.log.LogArchive;
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataResponse;
 
 /**
  * Constants of the query protocol, which runs over HTTP/2 with mutual TLS. Messages are {@link

@@ -1,127 +1,108 @@
 package io.cyxcloud.placement.restore;
 
+import io.cyxcloud.events.object.Annotation;
+import io.cyxcloud.events.object.AttributePath;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
+import io.cyxcloud.events.object.ObjectIdentity;
+import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.object.WriteCondition.IfAbsent;
 import io.cyxcloud.events.object.WriteCondition.IfEtag;
 import io.cyxcloud.events.object.WriteMethod;
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.query.ListedObject;
-import io.cyxcloud.events.query.ObjectPage;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.state.BucketRow;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.Metadata;
-import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.api.OutOfHistoryException;
 import io.cyxcloud.placement.api.RetainedHistory;
+import io.cyxcloud.placement.api.query.ListedObject;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.restore.RestoreStep.Outcome;
 import io.cyxcloud.placement.restore.core.KeyChange;
 import io.cyxcloud.placement.restore.core.ListingDiff;
-import io.cyxcloud.placement.restore.core.PagePair;
-import io.cyxcloud.placement.restore.core.RestoredVersions;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores a bucket to its state at a given log time or in a snapshot, using ordinary commands.
- * Deleted and overwritten objects are committed again as new versions that reference the old data.
- * Objects added since then are deleted.
+ * Restores a bucket to a {@link Point}, using ordinary commands. Deleted and overwritten objects
+ * are committed again as new versions that reference the old data. Objects added since then are
+ * deleted.
  *
- * <p>Each command is conditional on the key being unchanged since it was listed, so concurrent
- * writers win. The restore is idempotent: another run continues an interrupted one and finds
- * nothing to do after a complete one. Calls block. Not thread-safe.
+ * <p>A key that has changed since the start is left alone, and each command is conditional, so
+ * concurrent writers win. The restore is idempotent: another run continues an interrupted one and
+ * finds nothing to do after a complete one.
+ *
+ * <p>Blocking and thread-safe. Methods fail as the reads of a point do. They throw {@link
+ * NoSuchBucketException} once the bucket is deleted, even if its name is reused.
  */
 public final class PointInTimeRestore {
-    /**
-     * The maximum number of commands in flight, which is also the number of changes listed per
-     * batch.
-     */
-    private static final int COMMANDS_IN_FLIGHT_MAX = 64;
-
-    /** The result of undoing a change. */
-    public enum Outcome {
-        /** The change would be undone, but this is a dry run. */
-        PLANNED,
-        MADE,
-        /** The key was modified concurrently and is left unchanged. */
-        OVERTAKEN,
-        /** The change cannot be undone. */
-        IMPOSSIBLE
-    }
-
-    /**
-     * A change and the result of undoing it.
-     *
-     * @param detail the reason if it could not be undone; otherwise empty
-     */
-    public record Step(KeyChange change, Outcome outcome, String detail) {}
+    /** The number of keys that are restored at the same time. */
+    public static final int KEYS_IN_FLIGHT_MAX = 64;
 
     /** Limits a restore to some of the changes. Called concurrently. */
     public interface Guard {
-        /** Returns whether a key is restored at all. */
-        boolean includes(String key);
-
-        /** Returns whether a key may be set to a past state, or deleted if that has no row. */
-        boolean allows(String key, FoundVersion past);
-    }
-
-    /** Receives the results in key order. */
-    public interface Progress {
-        void step(Step step);
-
-        /** Called periodically with the number of keys scanned so far. */
-        void keysScanned(long keyCount);
+        /**
+         * Returns whether a key may be set to a past state, or deleted if that has no row.
+         *
+         * @param current null if the key has no object
+         */
+        boolean allows(
+                String key,
+                FoundVersion past,
+                List<Annotation> annotations,
+                @Nullable ObjectRow current);
     }
 
     private final Metadata metadata;
     private final BucketId bucket;
-    private final String prefix;
-    private final long timeMs;
-    private final long untilMs;
-    private final @Nullable BucketId snapshot;
+    private final Point point;
+    private final List<Long> startMs;
+    private final long leaseEndMs;
+    private final RequestOrigin origin;
     private final Supplier<UUID> ids;
-    private @Nullable Guard guard;
-    private RequestOrigin origin;
-    private long keptAfterMs = Long.MAX_VALUE;
 
     /**
      * Prepares a restore.
      *
-     * @param bucket the current bucket row
-     * @param prefix restricts the restore to keys with this prefix; empty for all keys
-     * @param timeMs the log time to restore to, in Unix ms
+     * @param point a time or a snapshot
+     * @param startMs the {@link RetainedHistory#endsMs} when the restore was requested
      * @param ids supplies new random ids
-     * @throws OutOfHistoryException if the time is before the history window
+     * @throws OutOfHistoryException if the point is a time before the history window
      * @throws IllegalArgumentException if the bucket did not exist at that time
      */
     public PointInTimeRestore(
-            Metadata metadata, BucketRow bucket, String prefix, long timeMs, Supplier<UUID> ids) {
+            Metadata metadata,
+            BucketRow bucket,
+            Point point,
+            List<Long> startMs,
+            RequestOrigin origin,
+            Supplier<UUID> ids) {
+        this.metadata = metadata.pinnedTo(bucket);
+        this.bucket = bucket.bucket();
+        this.point = point;
+        this.startMs = List.copyOf(startMs);
+        this.leaseEndMs =
+                point.snapshot() == null ? leaseEndMs(metadata, bucket, point.timeMs()) : 0;
+        this.origin = origin;
+        this.ids = ids;
+    }
+
+    private static long leaseEndMs(Metadata metadata, BucketRow bucket, long timeMs) {
         if (timeMs < bucket.createdMs()) {
             throw new IllegalArgumentException(
                     "the bucket " + bucket.name() + " was created after the requested time");
@@ -130,312 +111,149 @@ public final class PointInTimeRestore {
         if (timeMs < retained.fromMs()) {
             throw new OutOfHistoryException(retained.fromMs());
         }
-        this.metadata = metadata.pinnedTo(bucket);
-        this.bucket = bucket.bucket();
-        this.prefix = prefix;
-        this.timeMs = timeMs;
-        this.snapshot = null;
         // A version that was current at timeMs cannot have been released before timeMs.
-        this.untilMs = timeMs + retained.horizonMs();
-        this.ids = ids;
-        this.origin = RequestOrigin.system("restore", bucket.name());
-    }
-
-    /** Prepares a restore of one of the bucket's snapshots. */
-    public PointInTimeRestore(
-            Metadata metadata,
-            BucketRow bucket,
-            String prefix,
-            BucketId snapshot,
-            Supplier<UUID> ids) {
-        this.metadata = metadata.pinnedTo(bucket);
-        this.bucket = bucket.bucket();
-        this.prefix = prefix;
-        this.snapshot = snapshot;
-        this.timeMs = 0;
-        this.untilMs = 0;
-        this.ids = ids;
-        this.origin = RequestOrigin.system("restore", bucket.name());
-    }
-
-    /** Attributes the changes to a request. Call it before {@link #run}. */
-    public PointInTimeRestore requestedBy(RequestOrigin request) {
-        origin = request;
-        return this;
-    }
-
-    /** Reports the changes that a guard does not allow as impossible, and returns this. */
-    public PointInTimeRestore guardedBy(Guard limits) {
-        guard = limits;
-        return this;
+        return timeMs + retained.horizonMs();
     }
 
     /**
-     * Finds the changes since the restore time and undoes them.
+     * Returns a page of the changes since the point, for the keys that have a prefix and follow a
+     * key.
+     */
+    public ListingDiff changes(String prefix, String after, int changesMax) {
+        return ListingDiff.of(
+                point.list(metadata, bucket, prefix, after),
+                Point.NOW.list(metadata, bucket, prefix, after),
+                changesMax);
+    }
+
+    /**
+     * Undoes changes, and returns the results in order. A key that turns out to be unchanged has
+     * none.
      *
      * @param dryRun whether to only report the changes
-     * @throws OutOfHistoryException if the time leaves the history window during the run
-     * @throws MetadataUnavailableException if metadata does not respond
-     * @throws NoSuchBucketException if the bucket is deleted during the run, even if its name is
-     *     reused
      */
-    public void run(boolean dryRun, Progress progress) {
-        Iterator<ListedObject> present = listAll(bucket, metadata::list);
-        ListingDiff changes =
-                snapshot != null
-                        ? new ListingDiff(listAll(snapshot, metadata::list), present)
-                        : new ListingDiff(
-                                listAll(bucket, query -> metadata.listAsOf(query, timeMs)),
-                                present,
-                                timeMs);
-        undoAll(changes, changes::scannedCount, dryRun, progress);
+    public List<RestoreStep> undo(List<KeyChange> changes, Guard guard, boolean dryRun) {
+        return changes.stream()
+                .gather(
+                        Gatherers.mapConcurrent(
+                                KEYS_IN_FLIGHT_MAX,
+                                change -> Optional.ofNullable(undoKey(change, guard, dryRun))))
+                .flatMap(Optional::stream)
+                .toList();
     }
 
-    /**
-     * Restores the next keys of a snapshot, and returns the last of them; null at the end.
-     *
-     * @param startedMs the log time after which writes are left alone, Unix ms
-     */
-    public @Nullable String runPage(
-            String after, int changesMax, long startedMs, Progress progress) {
-        keptAfterMs = startedMs;
-        PagePair pages =
-                new PagePair(
-                        metadata.list(
-                                new ListQuery(
-                                        Objects.requireNonNull(snapshot),
-                                        prefix,
-                                        "",
-                                        after,
-                                        ListQuery.KEYS_MAX)),
-                        metadata.list(
-                                new ListQuery(bucket, prefix, "", after, ListQuery.KEYS_MAX)));
-        ListingDiff diff = pages.diff(ListingDiff::new);
-        List<KeyChange> changes = new ArrayList<>();
-        while (changes.size() < changesMax && diff.hasNext()) {
-            changes.add(diff.next());
+    private @Nullable RestoreStep undoKey(KeyChange change, Guard guard, boolean dryRun) {
+        String key = change.key();
+        FoundVersion found = point.find(metadata, bucket, key);
+        ObjectRow past = found.row();
+        if (past != null && change.before() == null) {
+            return impossible(change, "it existed at that time but was not listed");
         }
-        undoAll(changes.iterator(), diff::scannedCount, false, progress);
-        return changes.size() == changesMax ? changes.getLast().key() : pages.end();
-    }
-
-    private void undoAll(
-            Iterator<KeyChange> changes,
-            LongSupplier scannedCount,
-            boolean dryRun,
-            Progress progress) {
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            while (changes.hasNext()) {
-                List<Future<@Nullable Step>> steps = new ArrayList<>();
-                while (steps.size() < COMMANDS_IN_FLIGHT_MAX && changes.hasNext()) {
-                    KeyChange change = changes.next();
-                    steps.add(threads.submit(() -> undo(change, dryRun)));
-                }
-                for (Future<@Nullable Step> step : steps) {
-                    Step done = result(step);
-                    if (done != null) {
-                        progress.step(done);
-                    }
-                }
-                progress.keysScanned(scannedCount.getAsLong());
-            }
+        List<Annotation> annotations =
+                past == null
+                        ? List.of()
+                        : point.annotations(metadata, bucket, key, past).orElse(null);
+        if (annotations == null || (past == null && change.before() != null)) {
+            return impossible(change, "its earlier version is not in the history");
         }
-        progress.keysScanned(scannedCount.getAsLong());
-    }
-
-    private static @Nullable Step result(Future<@Nullable Step> step) {
-        try {
-            return step.get();
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof RuntimeException failure) {
-                throw failure;
-            }
-            throw new IllegalStateException(e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new MetadataUnavailableException("interrupted", e);
-        }
-    }
-
-    /** Undoes one change. Returns null if the key turns out to be unchanged. */
-    private @Nullable Step undo(KeyChange change, boolean dryRun) {
-        if (guard != null && !guard.includes(change.key())) {
+        ListedObject listed = change.after();
+        ObjectRow current = listed == null ? null : metadata.find(bucket, key, null).row();
+        if (past != null
+                && current != null
+                && isEquivalent(key, past.version(), annotations, current)) {
             return null;
         }
-        return switch (change) {
-            case KeyChange.Deleted(ListedObject then) ->
-                    restore(change, findPast(then.key()), new IfAbsent(), dryRun);
-            case KeyChange.Overwritten(ListedObject then, ListedObject now) -> {
-                FoundVersion past = findPast(then.key());
-                ObjectRow pastRow = past.row();
-                ObjectRow currentRow = metadata.find(bucket, now.key(), null).row();
-                if (pastRow != null
-                        && currentRow != null
-                        && RestoredVersions.isEquivalent(pastRow.version(), currentRow.version())
-                        && (snapshot == null
-                                || annotations(snapshot, now.key(), pastRow)
-                                        .equals(annotations(bucket, now.key(), currentRow)))) {
-                    yield null;
-                }
-                yield isAsListed(currentRow, now)
-                        ? restore(change, past, new IfEtag(now.etag()), dryRun)
-                        : concurrentlyModified(change);
-            }
-            case KeyChange.Added(ListedObject now) -> delete(change, now, dryRun);
-        };
-    }
-
-    /**
-     * Deletes a key only if a direct history lookup confirms that it did not exist at the restore
-     * time.
-     */
-    private Step delete(KeyChange change, ListedObject now, boolean dryRun) {
-        FoundVersion then = findPast(now.key());
-        if (then.row() != null) {
-            return new Step(
-                    change, Outcome.IMPOSSIBLE, "it existed at that time but was not listed");
+        if (!guard.allows(key, found, annotations, current)) {
+            return impossible(change, "your policies do not allow it");
         }
-        if (guard != null && !guard.allows(now.key(), then)) {
-            return denied(change);
+        if (found.erasedMs() > 0) {
+            return impossible(change, "its earlier versions may have been purged");
         }
-        if (then.erasedMs() > 0) {
-            return new Step(
-                    change, Outcome.IMPOSSIBLE, "its earlier versions may have been erased");
-        }
-        if (!isAsListed(metadata.find(bucket, now.key(), null).row(), now)) {
-            return concurrentlyModified(change);
+        // The command's condition covers only the time since the current object was read.
+        if ((listed != null && current == null) || metadata.hasChangedSince(bucket, key, startMs)) {
+            return overtaken(change);
         }
         return dryRun
-                ? new Step(change, Outcome.PLANNED, "")
+                ? RestoreStep.of(change, Outcome.PLANNED, "")
                 : apply(
                         change,
-                        new DeleteObject(
-                                new CommandId(ids.get()),
-                                bucket,
-                                now.key(),
-                                new IfEtag(now.etag()),
-                                metadata.logMs()));
+                        command(
+                                key,
+                                past,
+                                annotations,
+                                current == null ? null : current.revisionTag()));
+    }
+
+    /** Returns whether the current object already has everything that a restore brings back. */
+    private boolean isEquivalent(
+            String key, ObjectVersion past, List<Annotation> annotations, ObjectRow current) {
+        ObjectVersion version = current.version();
+        ObjectAttributes now = version.attributes();
+        return past.sizeBytes() == version.sizeBytes()
+                && past.content().withBody(version.body()).equals(version.content())
+                && AttributePath.RESTORE
+                        .carry(past.attributes(), now)
+                        .withAcl(now.acl())
+                        .equals(now)
+                && Point.NOW
+                        .annotations(metadata, bucket, key, current)
+                        .filter(all -> etags(all).equals(etags(annotations)))
+                        .isPresent();
+    }
+
+    private static Map<String, String> etags(List<Annotation> annotations) {
+        return annotations.stream().collect(Collectors.toMap(Annotation::name, Annotation::etag));
     }
 
     /**
-     * Compares the timestamp as well as the ETag, because identical bytes may have been rewritten
-     * or the tags changed.
+     * The partition reads a snapshot's object itself. One from the history is part of the command,
+     * because a replay may have a shorter history window.
      */
-    private boolean isAsListed(@Nullable ObjectRow currentRow, ListedObject listed) {
-        return currentRow != null
-                && currentRow.sinceMs() == listed.sinceMs()
-                && listed.sinceMs() <= keptAfterMs
-                && currentRow.version().etag().equals(listed.etag());
-    }
-
-    private static Step concurrentlyModified(KeyChange change) {
-        return new Step(change, Outcome.OVERTAKEN, "it was modified concurrently");
-    }
-
-    private static Step denied(KeyChange change) {
-        return new Step(change, Outcome.IMPOSSIBLE, "your policies do not allow it");
-    }
-
-    private Map<String, String> annotations(BucketId id, String key, ObjectRow row) {
-        return metadata.annotations(id, key, row, null).orElse(List.of()).stream()
-                .collect(
-                        Collectors.toMap(
-                                one -> one.annotation().name(), one -> one.annotation().etag()));
-    }
-
-    private FoundVersion findPast(String key) {
-        return snapshot == null
-                ? metadata.findAsOf(bucket, key, timeMs)
-                : metadata.find(snapshot, key, null);
-    }
-
-    private Step restore(
-            KeyChange change, FoundVersion past, WriteCondition condition, boolean dryRun) {
-        ObjectRow pastRow = past.row();
-        if (pastRow == null) {
-            return new Step(
-                    change, Outcome.IMPOSSIBLE, "its earlier version is not in the history");
+    private ObjectCommand.ForKey command(
+            String key,
+            @Nullable ObjectRow past,
+            List<Annotation> annotations,
+            @Nullable String etag) {
+        var id = new CommandId(ids.get());
+        WriteCondition condition = etag == null ? new IfAbsent() : new IfEtag(etag);
+        if (past == null) {
+            return new DeleteObject(id, bucket, key, condition, metadata.logMs());
         }
-        if (guard != null && !guard.allows(change.key(), past)) {
-            return denied(change);
+        if (point.snapshot() != null) {
+            return new RestoreFromSnapshot(id, bucket, key, point.source(bucket), etag, origin);
         }
-        if (dryRun) {
-            return new Step(change, Outcome.PLANNED, "");
-        }
-        if (snapshot != null) {
-            return apply(
-                    change,
-                    new RestoreFromSnapshot(
-                            new CommandId(ids.get()),
-                            bucket,
-                            change.key(),
-                            snapshot,
-                            condition instanceof IfEtag(String etag) ? etag : null,
-                            origin));
-        }
-        return apply(
-                change,
-                new CommitObject(
-                        new CommandId(ids.get()),
-                        bucket,
-                        change.key(),
-                        RestoredVersions.of(
-                                pastRow.version(),
-                                new VersionId(ids.get()),
-                                metadata.logMs(),
-                                untilMs),
-                        condition,
-                        WriteMethod.PUT,
-                        timeMs));
+        var identity = new ObjectIdentity(new VersionId(id.value()), metadata.logMs());
+        ObjectVersion version = past.version().withIdentity(identity);
+        return new CommitObject(
+                id,
+                bucket,
+                key,
+                version.withBody(version.body().withLease(leaseEndMs)),
+                condition,
+                WriteMethod.PUT,
+                point.timeMs(),
+                annotations.stream()
+                        .map(one -> one.withBody(one.body().withLease(leaseEndMs)))
+                        .toList());
     }
 
-    private Step apply(KeyChange change, ObjectCommand.ForKey command) {
-        ObjectReply reply = metadata.execute(command.withOrigin(origin));
-        if (!(reply instanceof ObjectRejected rejected)) {
-            return new Step(change, Outcome.MADE, "");
+    private RestoreStep apply(KeyChange change, ObjectCommand.ForKey command) {
+        if (!(metadata.execute(command.withOrigin(origin)) instanceof ObjectRejected rejected)) {
+            return RestoreStep.of(change, Outcome.MADE, "");
         }
-        if (rejected.reason() == Rejection.NO_SUCH_BUCKET) {
-            throw new NoSuchBucketException(rejected.detail());
-        }
-        boolean modified =
-                rejected.reason() == Rejection.PRECONDITION_FAILED
-                        || rejected.reason() == Rejection.NO_SUCH_KEY;
-        return modified
-                ? concurrentlyModified(change)
-                : new Step(change, Outcome.IMPOSSIBLE, describeRejection(rejected));
-    }
-
-    private static String describeRejection(ObjectRejected rejected) {
-        return rejected.reason() == Rejection.LEASE_EXPIRED
-                ? "its data has left the history window"
-                : rejected.reason() + ": " + rejected.detail();
-    }
-
-    /** Iterates over all pages of a listing. */
-    private Iterator<ListedObject> listAll(BucketId id, Function<ListQuery, ObjectPage> list) {
-        return new Iterator<>() {
-            private Iterator<ListedObject> page = Collections.emptyIterator();
-            private @Nullable String startAfter = "";
-
-            @Override
-            public boolean hasNext() {
-                while (!page.hasNext() && startAfter != null) {
-                    ObjectPage next =
-                            list.apply(
-                                    new ListQuery(id, prefix, "", startAfter, ListQuery.KEYS_MAX));
-                    page = next.entries().iterator();
-                    startAfter = next.truncated() ? next.nextStartAfter() : null;
-                }
-                return page.hasNext();
-            }
-
-            @Override
-            public ListedObject next() {
-                if (!hasNext()) {
-                    throw new NoSuchElementException();
-                }
-                return page.next();
-            }
+        return switch (rejected.reason()) {
+            case NO_SUCH_BUCKET -> throw new NoSuchBucketException(rejected.detail());
+            case PRECONDITION_FAILED, NO_SUCH_KEY -> overtaken(change);
+            case LEASE_EXPIRED -> impossible(change, "its data has left the history window");
+            default -> impossible(change, rejected.reason() + ": " + rejected.detail());
         };
+    }
+
+    private static RestoreStep overtaken(KeyChange change) {
+        return RestoreStep.of(change, Outcome.OVERTAKEN, "it was modified concurrently");
+    }
+
+    private static RestoreStep impossible(KeyChange change, String reason) {
+        return RestoreStep.of(change, Outcome.IMPOSSIBLE, reason);
     }
 }

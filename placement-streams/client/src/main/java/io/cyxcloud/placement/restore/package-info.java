@@ -1,4 +1,4 @@
-/** Point-in-time restore of a bucket. */
+/** Reads and restores a bucket as it was at a time or in a snapshot. */
 @NullMarked
 package io.cyxcloud.placement.restore;
 

@@ -4,24 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.PackShape;
-import io.cyxcloud.events.query.CompactionReason;
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataQuery.FindDueTransitions;
-import io.cyxcloud.events.query.MetadataQuery.FindInlineVersions;
-import io.cyxcloud.events.query.MetadataQuery.FindPackMembers;
-import io.cyxcloud.events.query.MetadataQuery.FindPackedVersions;
-import io.cyxcloud.events.query.MetadataQuery.FindPacks;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.PackMembersResponse;
-import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
-import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
-import io.cyxcloud.events.query.PackCandidate;
-import io.cyxcloud.events.query.PackMember;
-import io.cyxcloud.events.query.StoredVersion;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
@@ -31,6 +19,21 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.api.query.CompactionReason;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDueTransitions;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindInlineVersions;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindPackMembers;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindPackedVersions;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindPacks;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.PackMembersResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.PacksResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
+import io.cyxcloud.placement.api.query.PackCandidate;
+import io.cyxcloud.placement.api.query.PackMember;
+import io.cyxcloud.placement.api.query.StoredVersion;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -90,7 +93,9 @@ class QueryProtocolTest {
     private static StoredVersion stored(ObjectBody body, long removedMs) {
         var version =
                 new ObjectVersion(
-                        VERSION, 1, "etag", 6, "STANDARD", Map.of(), Map.of(), Map.of(), body);
+                        new ObjectIdentity(VERSION, 6),
+                        ObjectContent.withoutParts("etag", Map.of(), body),
+                        ObjectAttributes.DEFAULT);
         var row = new ObjectRow(version, new CommandId(new UUID(0, 4)), null, 5, false, 7);
         return new StoredVersion(BUCKET, "key", row, removedMs);
     }

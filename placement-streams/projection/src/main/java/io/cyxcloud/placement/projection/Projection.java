@@ -209,7 +209,7 @@ public final class Projection implements AutoCloseable {
                         partition.topic()
                                 + " has a different topic id than the topic that the tables were"
                                 + " built from. If this is the correct log, run 'cyxcloud"
-                                + " projection reset' to rebuild the tables",
+                                + " projection --reset' to rebuild the tables",
                         null);
             }
             next.put(partition, position.nextOffset());

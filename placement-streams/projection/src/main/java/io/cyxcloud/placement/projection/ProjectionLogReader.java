@@ -222,7 +222,7 @@ final class ProjectionLogReader implements AutoCloseable {
             TopicPartition partition, long position, String reason, @Nullable Throwable cause) {
         return new ProjectionException(
                 ("%s, partition %d: the projection needs offset %d, but %s. If this is the correct"
-                                + " log, run 'cyxcloud projection reset' to rebuild the tables")
+                                + " log, run 'cyxcloud projection --reset' to rebuild the tables")
                         .formatted(partition.topic(), partition.partition(), position, reason),
                 cause);
     }

@@ -6,6 +6,7 @@ import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.testkit.Compactions;
@@ -46,14 +47,22 @@ class ObjectCompactionTest {
 
     private static ObjectEvent version(long sequence, boolean isNull) {
         return new DeleteMarkerCreated(
-                Given.command(1), Given.BUCKET, "k", ID, sequence, isNull, 0);
+                Given.command(1),
+                Given.BUCKET,
+                "k",
+                ID,
+                sequence,
+                isNull,
+                0,
+                RequestOrigin.UNKNOWN);
     }
 
     private static ObjectEvent attribute(long sequence) {
-        return new ObjectLegalHoldSet(Given.BUCKET, "k", ID, sequence, false, 0);
+        return new ObjectLegalHoldSet(
+                Given.BUCKET, "k", ID, sequence, false, 0, RequestOrigin.UNKNOWN);
     }
 
     private static ObjectEvent deleted(long sequence) {
-        return new ObjectDeleted(Given.BUCKET, "k", ID, 0, sequence);
+        return new ObjectDeleted(Given.BUCKET, "k", ID, 0, sequence, RequestOrigin.UNKNOWN);
     }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.log.Baselines;
-import io.cyxcloud.events.query.ListedVersion;
-import io.cyxcloud.events.query.VersionsQuery;
 import io.cyxcloud.placement.api.NoSuchBucketException;
+import io.cyxcloud.placement.api.query.ListedVersion;
+import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.projection.core.ProjectedTopics;
 import io.cyxcloud.placement.projection.core.Table;

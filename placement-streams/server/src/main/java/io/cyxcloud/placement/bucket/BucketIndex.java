@@ -1,9 +1,9 @@
 package io.cyxcloud.placement.bucket;
 
 import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
-import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
-import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.ByteBuffer;
@@ -109,7 +109,7 @@ final class BucketIndex {
                 });
     }
 
-    private static Bytes from(Bytes first, Bytes after) {
+    static Bytes from(Bytes first, Bytes after) {
         return after.compareTo(first) < 0 ? first : StoreKeys.next(after);
     }
 

@@ -12,8 +12,10 @@ import org.apache.kafka.common.utils.Bytes;
  * 'B'  escaped-owner name                         index of buckets by owner; no value
  * 'C'  [escaped-owner]                            bucket count of the owner or of the cluster
  * 'K'  escaped-key name                           index of buckets by their settings; no value
+ * 'J'  id                                         index of running jobs; no value
  * 'b'  name                                       bucket
  * 'd'  escaped-name setting                       configuration document of a bucket
+ * 'j'  id                                         job
  * </pre>
  */
 final class BucketKeys {
@@ -47,5 +49,13 @@ final class BucketKeys {
     /** Returns the key prefix of all configuration documents of a bucket. */
     static Bytes settings(String name) {
         return new KeyBuilder('d').escaped(name).key();
+    }
+
+    static Bytes job(String id) {
+        return new KeyBuilder('j').text(id).key();
+    }
+
+    static Bytes runningJob(String id) {
+        return new KeyBuilder('J').text(id).key();
     }
 }

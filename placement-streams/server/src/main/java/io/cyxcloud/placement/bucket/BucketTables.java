@@ -10,13 +10,14 @@ import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionCancelled;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionStarted;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesAnnounced;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesChanged;
+import io.cyxcloud.events.bucket.BucketEvent.JobChanged;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
-import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
-import io.cyxcloud.events.state.BucketRow;
-import io.cyxcloud.events.state.SettingRow;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.SettingRow;
 import io.cyxcloud.placement.bucket.core.BucketFold;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
@@ -86,11 +87,13 @@ public final class BucketTables {
             case BucketDeleted deleted -> {
                 index.remove(Objects.requireNonNull(before).owner(), deleted.name());
                 dropSettings(deleted.name());
+                new JobTable(rows).dropAll(deleted.name());
             }
             case BucketDeletionStarted _,
                     BucketDeletionCancelled _,
                     BucketRulesChanged _,
-                    BucketRulesAnnounced _ -> {}
+                    BucketRulesAnnounced _,
+                    JobChanged _ -> {}
         }
     }
 

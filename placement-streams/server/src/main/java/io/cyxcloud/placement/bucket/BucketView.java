@@ -1,12 +1,14 @@
 package io.cyxcloud.placement.bucket;
 
 import io.cyxcloud.events.bucket.BucketSetting;
-import io.cyxcloud.events.query.BucketReply;
-import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
-import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
-import io.cyxcloud.events.query.MetadataTable;
-import io.cyxcloud.events.state.BucketRow;
-import io.cyxcloud.events.state.SettingRow;
+import io.cyxcloud.placement.api.query.BucketReply;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
+import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.JobsResponse;
+import io.cyxcloud.placement.api.query.MetadataTable;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.SettingRow;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.PartitionDigester;
 import io.cyxcloud.placement.runtime.PartitionView;
@@ -20,11 +22,13 @@ import org.jspecify.annotations.Nullable;
 public final class BucketView implements PartitionView {
     private final OpenPartition<BucketReply> open;
     private final BucketTables tables;
+    private final JobTable jobs;
     private final PartitionDigester digests;
 
     public BucketView(OpenPartition<BucketReply> open, Rows rows) {
         this.open = open;
         this.tables = new BucketTables(rows);
+        this.jobs = new JobTable(rows);
         this.digests = new PartitionDigester(MetadataTable.BUCKETS, open, rows);
     }
 
@@ -49,5 +53,10 @@ public final class BucketView implements PartitionView {
     /** Returns one page of buckets, sorted by name. */
     public BucketsResponse buckets(FindBuckets query) {
         return open.read(() -> tables.buckets(query));
+    }
+
+    /** Returns one page of jobs, sorted by id. */
+    public JobsResponse jobs(FindJobs query) {
+        return open.read(() -> jobs.page(query));
     }
 }

@@ -2,12 +2,12 @@ package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.ShardHolder;
-import io.cyxcloud.events.state.ChunkRow;
-import io.cyxcloud.events.state.ChunkShape;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.placement.row.ChunkRow;
+import io.cyxcloud.placement.row.ChunkShape;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;

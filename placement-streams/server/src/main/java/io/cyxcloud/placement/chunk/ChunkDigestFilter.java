@@ -1,11 +1,11 @@
 package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.state.ChunkRow;
-import io.cyxcloud.events.state.GenerationsRow;
-import io.cyxcloud.events.state.PackRow;
-import io.cyxcloud.events.state.StreamPhase;
-import io.cyxcloud.events.state.StreamRow;
+import io.cyxcloud.placement.row.ChunkRow;
+import io.cyxcloud.placement.row.GenerationsRow;
+import io.cyxcloud.placement.row.PackRow;
+import io.cyxcloud.placement.row.StreamPhase;
+import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.store.DigestFilter;
 import java.util.List;
 import org.apache.kafka.common.utils.Bytes;

@@ -1,9 +1,9 @@
 package io.cyxcloud.placement.chunk;
 
-import io.cyxcloud.events.query.CompactionReason;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.store.KeyBuilder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

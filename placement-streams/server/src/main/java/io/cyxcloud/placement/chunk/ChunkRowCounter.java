@@ -1,11 +1,11 @@
 package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.query.ChunkCount;
-import io.cyxcloud.events.state.ChunkRow;
-import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.chunk.core.ChunkTally;
+import io.cyxcloud.placement.row.ChunkRow;
+import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
 import io.cyxcloud.placement.store.Rows;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.cyxcloud.placement.chunk;
 
-import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.placement.chunk.core.UnavailableNodes;
+import io.cyxcloud.placement.row.StreamRow;
 
 /** The state of a chunk partition that its view cannot read from the rows. */
 public interface ChunkStatus {

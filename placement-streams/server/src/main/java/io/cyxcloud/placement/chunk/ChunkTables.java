@@ -1,21 +1,21 @@
 package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.query.CompactionReason;
-import io.cyxcloud.events.state.ChunkRow;
-import io.cyxcloud.events.state.NodesDownRow;
-import io.cyxcloud.events.state.ScanCursorRow;
-import io.cyxcloud.events.state.StreamPhase;
-import io.cyxcloud.events.state.StreamRow;
-import io.cyxcloud.events.state.WatermarkRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.chunk.core.ChunkDecision;
 import io.cyxcloud.placement.chunk.core.ChunkState;
 import io.cyxcloud.placement.chunk.core.ChunkState.Chunk;
 import io.cyxcloud.placement.chunk.core.PackFold;
 import io.cyxcloud.placement.chunk.core.RemnantRules;
+import io.cyxcloud.placement.row.ChunkRow;
+import io.cyxcloud.placement.row.NodesDownRow;
+import io.cyxcloud.placement.row.ScanCursorRow;
+import io.cyxcloud.placement.row.StreamPhase;
+import io.cyxcloud.placement.row.StreamRow;
+import io.cyxcloud.placement.row.WatermarkRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.ArrayList;
@@ -79,15 +79,11 @@ final class ChunkTables implements ChunkState {
 
     @Override
     public List<Chunk> chunks(StreamId stream, int first, int countMax) {
-        List<Chunk> found = new ArrayList<>();
-        rows.scan(
+        return rows.list(
                 ChunkKeys.chunk(stream, first),
                 StoreKeys.after(ChunkKeys.chunks(stream)),
-                (key, row) -> {
-                    found.add(new Chunk(ChunkKeys.chunkIndex(key), ChunkView.CHUNK.decode(row)));
-                    return found.size() < countMax;
-                });
-        return found;
+                countMax,
+                (key, row) -> new Chunk(ChunkKeys.chunkIndex(key), ChunkView.CHUNK.decode(row)));
     }
 
     @Override
@@ -212,15 +208,11 @@ final class ChunkTables implements ChunkState {
      * Returns the streams with shards on a node, starting at {@code first}, in unsigned id order.
      */
     List<StreamId> streamsOn(NodeId node, StreamId first, int countMax) {
-        List<StreamId> streams = new ArrayList<>();
-        rows.scan(
+        return rows.list(
                 ChunkKeys.streamOnNode(node, first),
                 StoreKeys.after(ChunkKeys.streamsOnNode(node)),
-                (key, _) -> {
-                    streams.add(ChunkKeys.indexedStream(key));
-                    return streams.size() < countMax;
-                });
-        return streams;
+                countMax,
+                (key, _) -> ChunkKeys.indexedStream(key));
     }
 
     NodesDownRow down() {

@@ -1,16 +1,16 @@
 package io.cyxcloud.placement.chunk;
 
-import io.cyxcloud.events.query.MetadataQuery.FindCodedStreams;
-import io.cyxcloud.events.query.MetadataResponse.CodedStreamsResponse;
-import io.cyxcloud.events.query.MetadataResponse.GenerationsResponse;
-import io.cyxcloud.events.state.ChunkRow;
-import io.cyxcloud.events.state.ChunkShape;
-import io.cyxcloud.events.state.GenerationsRow;
-import io.cyxcloud.events.state.StreamPhase;
-import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindCodedStreams;
+import io.cyxcloud.placement.api.query.MetadataResponse.CodedStreamsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.GenerationsResponse;
 import io.cyxcloud.placement.chunk.core.ChunkTally;
+import io.cyxcloud.placement.row.ChunkRow;
+import io.cyxcloud.placement.row.ChunkShape;
+import io.cyxcloud.placement.row.GenerationsRow;
+import io.cyxcloud.placement.row.StreamPhase;
+import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.ArrayList;

@@ -1,11 +1,6 @@
 package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.chunk.StreamEvent.NodesDown;
-import io.cyxcloud.events.state.ChunkRow;
-import io.cyxcloud.events.state.ChunkShape;
-import io.cyxcloud.events.state.NodesDownRow;
-import io.cyxcloud.events.state.ScanCursorRow;
-import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
@@ -16,6 +11,11 @@ import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
 import io.cyxcloud.placement.chunk.core.ChunkState;
 import io.cyxcloud.placement.chunk.core.StreamFold;
 import io.cyxcloud.placement.chunk.core.UnavailableNodes;
+import io.cyxcloud.placement.row.ChunkRow;
+import io.cyxcloud.placement.row.ChunkShape;
+import io.cyxcloud.placement.row.NodesDownRow;
+import io.cyxcloud.placement.row.ScanCursorRow;
+import io.cyxcloud.placement.row.StreamRow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

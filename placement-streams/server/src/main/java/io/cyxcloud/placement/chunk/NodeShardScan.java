@@ -1,15 +1,15 @@
 package io.cyxcloud.placement.chunk;
 
+import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.ShardHolder;
-import io.cyxcloud.events.query.HeldShard;
-import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
-import io.cyxcloud.events.state.ChunkRow;
-import io.cyxcloud.events.state.ChunkShape;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.api.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.placement.chunk.core.ChunkState;
+import io.cyxcloud.placement.row.ChunkRow;
+import io.cyxcloud.placement.row.ChunkShape;
 import io.cyxcloud.placement.store.Rows;
 import java.util.ArrayList;
 import java.util.List;

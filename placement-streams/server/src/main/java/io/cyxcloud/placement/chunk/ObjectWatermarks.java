@@ -1,8 +1,8 @@
 package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
-import io.cyxcloud.events.state.WatermarkRow;
 import io.cyxcloud.placement.clock.core.PartitionClock;
+import io.cyxcloud.placement.row.WatermarkRow;
 
 /**
  * The watermarks of all object partitions as seen by one chunk partition. Confined to the task's

@@ -1,23 +1,23 @@
 package io.cyxcloud.placement.chunk;
 
-import io.cyxcloud.events.query.CompactionReason;
-import io.cyxcloud.events.query.MetadataQuery.FindPackMembers;
-import io.cyxcloud.events.query.MetadataQuery.FindPacks;
-import io.cyxcloud.events.query.MetadataQuery.RelocationQuery;
-import io.cyxcloud.events.query.MetadataResponse.PackMembersResponse;
-import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
-import io.cyxcloud.events.query.PackCandidate;
-import io.cyxcloud.events.query.PackMember;
-import io.cyxcloud.events.state.ChunkRow;
-import io.cyxcloud.events.state.PackMemberRow;
-import io.cyxcloud.events.state.PackRow;
-import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.placement.api.query.CompactionReason;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindPackMembers;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindPacks;
+import io.cyxcloud.placement.api.query.MetadataQuery.RelocationQuery;
+import io.cyxcloud.placement.api.query.MetadataResponse.PackMembersResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.PacksResponse;
+import io.cyxcloud.placement.api.query.PackCandidate;
+import io.cyxcloud.placement.api.query.PackMember;
 import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
 import io.cyxcloud.placement.chunk.core.PackFold;
 import io.cyxcloud.placement.chunk.core.UnavailableNodes;
+import io.cyxcloud.placement.row.ChunkRow;
+import io.cyxcloud.placement.row.PackMemberRow;
+import io.cyxcloud.placement.row.PackRow;
+import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.ArrayList;
@@ -53,11 +53,13 @@ final class PackScan {
         } else if (find.reason() == CompactionReason.EXPIRED) {
             beforeMs = Math.max(beforeMs - horizonMs, purgedMs);
         }
-        List<Bytes> keys = new ArrayList<>();
-        rows.scan(
-                StoreKeys.resume(ChunkKeys.compactionsBefore(find.reason(), 0), find.after()),
-                ChunkKeys.compactionsBefore(find.reason(), beforeMs),
-                (key, _) -> keys.add(key) && keys.size() < find.countMax());
+        List<Bytes> keys =
+                rows.list(
+                        StoreKeys.resume(
+                                ChunkKeys.compactionsBefore(find.reason(), 0), find.after()),
+                        ChunkKeys.compactionsBefore(find.reason(), beforeMs),
+                        find.countMax(),
+                        (key, _) -> key);
         List<PackCandidate> packs = new ArrayList<>();
         for (Bytes key : keys) {
             StreamId stream = ChunkKeys.indexedStream(key);

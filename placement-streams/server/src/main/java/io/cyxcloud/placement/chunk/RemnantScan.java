@@ -1,16 +1,16 @@
 package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
-import io.cyxcloud.events.query.CompactionReason;
-import io.cyxcloud.events.query.MetadataQuery.FindRemnants;
-import io.cyxcloud.events.query.MetadataResponse.RemnantsResponse;
-import io.cyxcloud.events.query.Remnant;
-import io.cyxcloud.events.query.RemnantKind;
-import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.api.query.CompactionReason;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
+import io.cyxcloud.placement.api.query.MetadataResponse.RemnantsResponse;
+import io.cyxcloud.placement.api.query.Remnant;
+import io.cyxcloud.placement.api.query.RemnantKind;
 import io.cyxcloud.placement.chunk.core.RemnantRules;
+import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.ArrayList;

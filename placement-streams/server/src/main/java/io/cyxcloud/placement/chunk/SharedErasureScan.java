@@ -1,14 +1,13 @@
 package io.cyxcloud.placement.chunk;
 
-import io.cyxcloud.events.query.MetadataQuery.FindSharedErasures;
-import io.cyxcloud.events.query.MetadataResponse.SharedErasuresResponse;
-import io.cyxcloud.events.query.SharedErasure;
-import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindSharedErasures;
+import io.cyxcloud.placement.api.query.MetadataResponse.SharedErasuresResponse;
+import io.cyxcloud.placement.api.query.SharedErasure;
+import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,11 +38,12 @@ final class SharedErasureScan {
 
     SharedErasuresResponse find(FindSharedErasures find) {
         Bytes table = StoreKeys.table('E');
-        List<Bytes> keys = new ArrayList<>();
-        rows.scan(
-                StoreKeys.resume(table, find.after()),
-                StoreKeys.after(table),
-                (key, _) -> keys.add(key) && keys.size() < ERASURES_PER_PAGE_MAX);
+        List<Bytes> keys =
+                rows.list(
+                        StoreKeys.resume(table, find.after()),
+                        StoreKeys.after(table),
+                        ERASURES_PER_PAGE_MAX,
+                        (key, _) -> key);
         Set<SharedErasure> found = new LinkedHashSet<>();
         for (Bytes key : keys) {
             ObjectName erased = CopyKeys.erasureObject(key);

@@ -2,15 +2,14 @@ package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.state.PackRow;
-import io.cyxcloud.events.state.StreamPhase;
-import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.chunk.core.StreamFold;
+import io.cyxcloud.placement.row.PackRow;
+import io.cyxcloud.placement.row.StreamPhase;
+import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,11 +100,12 @@ final class TrimScan {
         if (from == null) {
             return;
         }
-        List<Bytes> keys = new ArrayList<>();
-        rows.scan(
-                from,
-                StoreKeys.after(StoreKeys.table('q')),
-                (key, _) -> keys.add(key) && keys.size() < STREAMS_PER_STEP_MAX);
+        List<Bytes> keys =
+                rows.list(
+                        from,
+                        StoreKeys.after(StoreKeys.table('q')),
+                        STREAMS_PER_STEP_MAX,
+                        (key, _) -> key);
         for (Bytes key : keys) {
             applyTo(ChunkKeys.dueStream(key));
         }

@@ -28,19 +28,12 @@ import org.jspecify.annotations.Nullable;
  * the broker's host name are tried in turn. Thread-safe.
  */
 final class BrokerEndOffsetFetcher implements AutoCloseable {
-    /**
-     * Well below the broker session timeout, because a later response could come from a deposed
-     * leader.
-     */
+    /** Well below the broker session timeout, so that a request does not outlast a failover. */
     static final Duration REQUEST_MAX = Duration.ofMillis(1_500);
 
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
     private static final long IDLE_MS = 60_000;
-    private static final int NO_EPOCH = -1;
-
-    /** The responses of a replica whose leader epoch is not newer than that of the request. */
-    private static final Set<Errors> CONFIRMATIONS =
-            Set.of(Errors.NONE, Errors.NOT_LEADER_OR_FOLLOWER, Errors.UNKNOWN_LEADER_EPOCH);
+    static final int NO_EPOCH = -1;
 
     /** The ListOffsets version, supported since Kafka 3.0. */
     private static final short VERSION = 7;
@@ -66,7 +59,11 @@ final class BrokerEndOffsetFetcher implements AutoCloseable {
     enum Role {
         /** It reports end offsets. */
         LEADER,
-        /** It confirms that it knows no newer leader epoch. Its results are always 0. */
+        /**
+         * It confirms that it knows no newer leader epoch. It is asked for the next epoch, and must
+         * call that unknown: for the current one, a follower responds like a broker without a
+         * replica. Its results are always 0.
+         */
         WITNESS
     }
 
@@ -189,7 +186,7 @@ final class BrokerEndOffsetFetcher implements AutoCloseable {
                             .setPartitionIndex(entry.partition())
                             .setCurrentLeaderEpoch(
                                     role == Role.WITNESS
-                                            ? epochs.getOrDefault(entry, NO_EPOCH)
+                                            ? epochs.getOrDefault(entry, NO_EPOCH) + 1
                                             : NO_EPOCH)
                             .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
         }
@@ -202,10 +199,14 @@ final class BrokerEndOffsetFetcher implements AutoCloseable {
             TopicPartition partition,
             @Nullable ListOffsetsPartitionResponse offsets,
             CompletableFuture<Long> result) {
-        if (role == Role.WITNESS
-                && offsets != null
-                && CONFIRMATIONS.contains(Errors.forCode(offsets.errorCode()))) {
-            result.complete(0L);
+        if (role == Role.WITNESS) {
+            if (offsets != null && offsets.errorCode() == Errors.UNKNOWN_LEADER_EPOCH.code()) {
+                result.complete(0L);
+            } else {
+                result.completeExceptionally(
+                        new IllegalStateException(
+                                broker + " does not confirm the leader of " + partition));
+            }
         } else if (offsets != null && offsets.errorCode() != Errors.NONE.code()) {
             result.completeExceptionally(Errors.forCode(offsets.errorCode()).exception());
         } else if (offsets == null || offsets.offset() < 0) {

@@ -4,12 +4,11 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.placement.endoffsets.BrokerEndOffsetFetcher.Role;
 import io.cyxcloud.placement.query.EndOffsetSource;
-import io.cyxcloud.placement.query.LocalLeaders;
+import io.cyxcloud.placement.query.LocalBrokers;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * It also refreshes all leaders every second, because a deposed leader may still respond, and to
  * detect whether any broker is reachable.
  *
- * <p>An end offset is reported only under a {@link LeaderLease}.
+ * <p>Other replicas confirm the leader for every end offset; see {@link PartitionRoute}.
  *
  * <p>Reading uncommitted end offsets is correct here, because the command topics are not
  * transactional.
@@ -49,20 +48,19 @@ public final class KafkaEndOffsets implements EndOffsetSource {
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
     private final KafkaAccess kafka;
-    private final LocalLeaders local;
+    private final LocalBrokers local;
     private final AdminClientConfig security;
     private final Consumer<byte[], byte[]> lookup;
     private final EndOffsetRequestQueue unrouted = new EndOffsetRequestQueue();
-    private final Map<TopicPartition, BrokerEndOffsetFetcher> leaders = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, PartitionRoute> routes = new ConcurrentHashMap<>();
     private final ConcurrentMap<TopicPartition, Integer> epochs = new ConcurrentHashMap<>();
     private final Map<Integer, BrokerEndOffsetFetcher> brokers = new ConcurrentHashMap<>();
     private final Map<Integer, BrokerEndOffsetFetcher> witnesses = new ConcurrentHashMap<>();
-    private final Map<TopicPartition, LeaderLease> leases = new ConcurrentHashMap<>();
     private final Thread thread;
     private volatile String leaderAddresses = "";
     private volatile long lastResponseNs = System.nanoTime();
 
-    public KafkaEndOffsets(KafkaAccess kafka, LocalLeaders local) {
+    public KafkaEndOffsets(KafkaAccess kafka, LocalBrokers local) {
         this(
                 kafka,
                 local,
@@ -77,7 +75,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
      *
      * @param lookup the metadata source; it is closed with this instance
      */
-    KafkaEndOffsets(KafkaAccess kafka, LocalLeaders local, Consumer<byte[], byte[]> lookup) {
+    KafkaEndOffsets(KafkaAccess kafka, LocalBrokers local, Consumer<byte[], byte[]> lookup) {
         this.security = new AdminClientConfig(kafka.with(Map.of()));
         this.kafka = kafka;
         this.local = local;
@@ -87,41 +85,38 @@ public final class KafkaEndOffsets implements EndOffsetSource {
 
     @Override
     public CompletableFuture<Long> endOffset(Topic<?> topic, int partition) {
-        TopicPartition topicPartition = new TopicPartition(topic.name(), partition);
-        BrokerEndOffsetFetcher leader = leaders.get(topicPartition);
-        boolean trusted = leader != null && lease(topicPartition).isValid();
-        if (leader != null && trusted) {
-            OptionalLong known =
-                    local.endOffset(
-                            leader.broker().id(),
-                            topicPartition,
-                            epochs.getOrDefault(topicPartition, -1));
-            if (known.isPresent()) {
-                return CompletableFuture.completedFuture(known.getAsLong());
-            }
-        }
-        CompletableFuture<Long> end =
-                leader == null ? unrouted.add(topicPartition) : fetch(leader, topicPartition);
-        return trusted ? end.copy() : end.thenCompose(offset -> confirm(topicPartition, offset));
+        return endOffset(new TopicPartition(topic.name(), partition));
     }
 
-    /** Replicas confirm the newest known epoch, which says nothing about an earlier leader. */
-    private CompletableFuture<Long> confirm(TopicPartition partition, long offset) {
-        Integer epoch = epochs.get(partition);
-        return lease(partition)
-                .renew()
-                .thenApply(confirmed -> {
-                    if (!confirmed || !Objects.equals(epoch, epochs.get(partition))) {
-                        leaders.remove(partition);
+    private CompletableFuture<Long> endOffset(TopicPartition partition) {
+        PartitionRoute route = routes.get(partition);
+        if (route == null) {
+            return unrouted.add(partition).thenCompose(_ -> endOffset(partition));
+        }
+        int epoch = epoch(partition);
+        OptionalLong known = local.endOffset(route.leader().broker().id(), partition, epoch);
+        CompletableFuture<Long> end =
+                known.isPresent()
+                        ? CompletableFuture.completedFuture(known.getAsLong())
+                        : fetch(route);
+        CompletableFuture<Boolean> confirmed = route.confirm(local, epoch);
+        return end.thenCompose(_ -> confirmed)
+                .thenCompose(isConfirmed -> {
+                    if (epoch != epoch(partition)) {
+                        // The offset and the confirmations may be of different leaders.
+                        return endOffset(partition);
+                    }
+                    if (!isConfirmed) {
+                        routes.remove(partition, route);
                         throw new IllegalStateException(
                                 "too few replicas of " + partition + " confirm its leader");
                     }
-                    return offset;
+                    return end;
                 });
     }
 
-    private LeaderLease lease(TopicPartition partition) {
-        return leases.computeIfAbsent(partition, _ -> new LeaderLease(System::nanoTime));
+    private int epoch(TopicPartition partition) {
+        return epochs.getOrDefault(partition, BrokerEndOffsetFetcher.NO_EPOCH);
     }
 
     /**
@@ -151,13 +146,14 @@ public final class KafkaEndOffsets implements EndOffsetSource {
         witnesses.values().forEach(BrokerEndOffsetFetcher::close);
     }
 
-    private CompletableFuture<Long> fetch(BrokerEndOffsetFetcher leader, TopicPartition partition) {
-        return leader.end(partition)
+    private CompletableFuture<Long> fetch(PartitionRoute route) {
+        return route.leader()
+                .end(route.partition())
                 .whenComplete((_, failure) -> {
                     if (failure == null) {
                         lastResponseNs = System.nanoTime();
                     } else {
-                        leaders.remove(partition, leader);
+                        routes.remove(route.partition(), route);
                     }
                 });
     }
@@ -201,11 +197,10 @@ public final class KafkaEndOffsets implements EndOffsetSource {
             result.completeExceptionally(new IllegalStateException(partition + " has no leader"));
             return;
         }
-        lease(partition).setReplicas(info.replicas().length, witnessesOf(info, partition));
-        BrokerEndOffsetFetcher fetcher = fetcherFor(info.leader(), Role.LEADER);
-        leaders.put(partition, fetcher);
+        PartitionRoute route = routeOf(info, partition);
+        routes.put(partition, route);
         var _ =
-                fetch(fetcher, partition)
+                fetch(route)
                         .whenComplete((end, failure) -> {
                             if (failure == null) {
                                 result.complete(end);
@@ -215,15 +210,18 @@ public final class KafkaEndOffsets implements EndOffsetSource {
                         });
     }
 
-    private List<LeaderLease.Witness> witnessesOf(PartitionInfo info, TopicPartition partition) {
-        if (LeaderLease.confirmationCount(info.replicas().length) == 0) {
-            return List.of();
-        }
-        return Stream.of(info.replicas())
-                .filter(replica -> !replica.isEmpty() && replica.id() != info.leader().id())
-                .map(replica -> fetcherFor(replica, Role.WITNESS))
-                .<LeaderLease.Witness>map(fetcher -> () -> fetcher.end(partition))
-                .toList();
+    private PartitionRoute routeOf(PartitionInfo info, TopicPartition partition) {
+        int confirmationCount = (info.replicas().length - 1) / 2;
+        List<BrokerEndOffsetFetcher> others =
+                confirmationCount == 0
+                        ? List.of()
+                        : Stream.of(info.replicas())
+                                .filter(replica ->
+                                        !replica.isEmpty() && replica.id() != info.leader().id())
+                                .map(replica -> fetcherFor(replica, Role.WITNESS))
+                                .toList();
+        return new PartitionRoute(
+                partition, fetcherFor(info.leader(), Role.LEADER), others, confirmationCount);
     }
 
     /** Returns the broker's fetcher, replacing it if the broker's address has changed. */

@@ -31,13 +31,13 @@ import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
 import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.UserRow;
-import io.cyxcloud.events.state.AccessKeyOwnerRow;
-import io.cyxcloud.events.state.DecisionRow;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.identity.core.EntityState;
 import io.cyxcloud.placement.identity.core.EventBudget;
 import io.cyxcloud.placement.identity.core.IdentityFold;
 import io.cyxcloud.placement.identity.core.IdentityState;
+import io.cyxcloud.placement.row.AccessKeyOwnerRow;
+import io.cyxcloud.placement.row.DecisionRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.ByteBuffer;
@@ -177,15 +177,11 @@ public final class IdentityTables {
      * from}.
      */
     public List<EntityRow> entities(Entity from, int countMax) {
-        List<EntityRow> found = new ArrayList<>();
-        rows.scan(
+        return rows.list(
                 IdentityKeys.entity(from),
                 StoreKeys.after(IdentityKeys.entities(from.kind())),
-                (_, row) -> {
-                    found.add(ENTITY.decode(row));
-                    return found.size() < countMax;
-                });
-        return found;
+                countMax,
+                (_, row) -> ENTITY.decode(row));
     }
 
     /** Returns all users, sorted by name. */

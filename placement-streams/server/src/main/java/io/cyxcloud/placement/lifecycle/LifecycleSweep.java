@@ -2,10 +2,10 @@ package io.cyxcloud.placement.lifecycle;
 
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
-import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.object.LifecycleScan;
 import io.cyxcloud.placement.object.LifecycleScan.Step;
 import io.cyxcloud.placement.object.ObjectView;

@@ -11,14 +11,14 @@ import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
 import io.cyxcloud.events.node.MembershipCommand.ReportUnreachable;
 import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.node.NodeEvent.AdminCommandDecided;
-import io.cyxcloud.events.state.AdminCommandOutcome;
-import io.cyxcloud.events.state.AdminOutcomesRow;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.placement.membership.core.MembershipDecider;
+import io.cyxcloud.placement.row.AdminCommandOutcome;
+import io.cyxcloud.placement.row.AdminOutcomesRow;
 import io.cyxcloud.placement.runtime.Aggregate;
 import io.cyxcloud.placement.runtime.Change;
 import io.cyxcloud.placement.runtime.EventIds;
@@ -157,7 +157,7 @@ public final class MembershipAggregate implements Aggregate<Void> {
         int deferredFailures = membership.deferredFailureCount();
         if (deferredFailures > 0 && deferredFailures != previousDeferredFailures) {
             LOG.warn(
-                    "{} of {} nodes stopped sending heartbeats at the same time; not marking them"
+                    "{} of {} disks stopped sending heartbeats at the same time; not marking them"
                             + " failed, because a network problem is more likely",
                     deferredFailures,
                     membership.map().nodes().size());

@@ -3,8 +3,6 @@ package io.cyxcloud.placement.object;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.object.Annotation;
 import io.cyxcloud.events.object.ObjectBody.Inline;
-import io.cyxcloud.events.object.ObjectBody.Packed;
-import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.DeleteAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
@@ -13,15 +11,14 @@ import io.cyxcloud.events.object.ObjectCommand.PutAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.object.ObjectCommand.UpdateEncryption;
-import io.cyxcloud.events.query.MetadataQuery.FindAnnotations;
-import io.cyxcloud.events.query.StoredSize;
-import io.cyxcloud.events.state.AnnotationRow;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.row.AnnotationRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.object.core.Annotations;
 import io.cyxcloud.placement.object.core.ErasureDecider;
 import io.cyxcloud.placement.object.core.ObjectState;
@@ -34,15 +31,16 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the annotations of one partition in {@link Rows}, apart from their versions. They have no
- * history. A removed text that is in a pack gets a removed row like a version, so that it can be
- * relocated and erased for as long as the pack holds it.
+ * Stores the annotations of one partition in {@link Rows}, apart from their versions. A removed
+ * annotation stays for the history window, so that a restore can bring it back. Its text gets a
+ * removed row like a version, by which it is relocated and erased.
  */
 final class AnnotationTables {
     static final AvroCodec<AnnotationRow> ANNOTATION = AvroCodec.strict(AnnotationRow.class);
@@ -50,10 +48,12 @@ final class AnnotationTables {
 
     private final Rows rows;
     private final BodyTables bodies;
+    private final HistoryTables history;
 
-    AnnotationTables(Rows rows, BodyTables bodies) {
+    AnnotationTables(Rows rows, BodyTables bodies, HistoryTables history) {
         this.rows = rows;
         this.bodies = bodies;
+        this.history = history;
     }
 
     /** Loads the annotations that are needed to decide a command. */
@@ -87,21 +87,33 @@ final class AnnotationTables {
         return new Annotations(found);
     }
 
-    List<AnnotationRow> find(FindAnnotations find) {
-        String name = find.name();
-        if (name == null) {
-            return all(find.bucket(), find.key(), find.version().id());
-        }
-        return byName(find.bucket(), find.key(), find.version().id(), name).stream()
-                .map(row ->
-                        row.withText(
-                                bodies.withBytes(find.bucket(), find.key(), row.text()).version()))
-                .toList();
+    /**
+     * Returns the named annotation with its inline bytes, or all without them if the name is null.
+     */
+    List<AnnotationRow> find(
+            BucketId bucket, String key, VersionId version, @Nullable String name) {
+        return name == null
+                ? all(bucket, key, version)
+                : withBytes(bucket, key, byName(bucket, key, version, name));
+    }
+
+    /** Returns the annotations that a version had at a history time, without inline bytes. */
+    List<AnnotationRow> asOf(BucketId bucket, String key, VersionId version, long timeMs) {
+        List<AnnotationRow> found = new ArrayList<>(writtenBy(bucket, key, version, timeMs));
+        rows.scan(
+                ObjectKeys.pastAnnotationsFrom(bucket, key, version, timeMs + 1),
+                ObjectKeys.pastAnnotationsFrom(bucket, key, version, Long.MAX_VALUE),
+                (at, row) -> sinceMs(at.get()) > timeMs || found.add(ANNOTATION.decode(row)));
+        return found;
     }
 
     /** Returns all annotations of a version, including inline bytes. */
     List<AnnotationRow> allWithBytes(BucketId bucket, String key, VersionId version) {
-        return all(bucket, key, version).stream()
+        return withBytes(bucket, key, all(bucket, key, version));
+    }
+
+    private List<AnnotationRow> withBytes(BucketId bucket, String key, List<AnnotationRow> found) {
+        return found.stream()
                 .map(row -> row.withText(bodies.withBytes(bucket, key, row.text()).version()))
                 .toList();
     }
@@ -134,12 +146,20 @@ final class AnnotationTables {
         return id == null ? List.of() : List.of(indexed(bucket, key, id));
     }
 
-    /** Most versions have no annotations, and the total says so without a scan. */
     private List<AnnotationRow> all(BucketId bucket, String key, VersionId version) {
+        return writtenBy(bucket, key, version, Long.MAX_VALUE);
+    }
+
+    /** Most versions have no annotations, and the total says so without a scan. */
+    private List<AnnotationRow> writtenBy(
+            BucketId bucket, String key, VersionId version, long timeMs) {
         List<byte[]> ids = new ArrayList<>();
         if (total(bucket, key, version).objectCount() > 0) {
             Bytes prefix = ObjectKeys.annotationNames(bucket, key, version);
-            rows.scan(prefix, StoreKeys.after(prefix), (_, id) -> ids.add(id));
+            rows.scan(
+                    prefix,
+                    StoreKeys.after(prefix),
+                    (_, id) -> sinceMs(id) > timeMs || ids.add(id));
         }
         return ids.stream().map(id -> indexed(bucket, key, id)).toList();
     }
@@ -174,7 +194,7 @@ final class AnnotationTables {
         for (AnnotationRow row : after.annotations().rows()) {
             AnnotationRow old = known.get(row.id());
             if (old == null) {
-                add(command, row);
+                add(command, row, at);
                 changes.merge(row.version(), size(row), StoredSize::plus);
             } else if (!old.equals(row)) {
                 put(command, row);
@@ -191,14 +211,15 @@ final class AnnotationTables {
         changes.forEach((version, change) -> addToTotal(command, version, change));
     }
 
-    private void add(ForKey command, AnnotationRow row) {
+    private void add(ForKey command, AnnotationRow row, CommandTimestamp at) {
         put(command, row);
         UUID id = row.id().value();
         rows.putBytes(
                 nameKey(command, row),
-                ByteBuffer.allocate(2 * Long.BYTES)
+                ByteBuffer.allocate(3 * Long.BYTES)
                         .putLong(id.getMostSignificantBits())
                         .putLong(id.getLeastSignificantBits())
+                        .putLong(at.timeMs())
                         .array());
         if (row.annotation().body() instanceof Inline inline) {
             rows.putBytes(
@@ -216,15 +237,17 @@ final class AnnotationTables {
     }
 
     private void remove(ForKey command, AnnotationRow row, boolean isErased, CommandTimestamp at) {
+        if (!isErased) {
+            long sinceMs = sinceMs(Objects.requireNonNull(rows.findBytes(nameKey(command, row))));
+            history.retain(
+                    ObjectKeys.pastAnnotation(
+                            command.bucket(), command.key(), row, sinceMs, at.timeMs()),
+                    ANNOTATION.encode(row),
+                    at);
+        }
         rows.drop(nameKey(command, row));
         rows.drop(ObjectKeys.annotation(command.bucket(), command.key(), row.id()));
-        switch (row.annotation().body()) {
-            case Inline _ ->
-                    rows.drop(ObjectKeys.inline(command.bucket(), command.key(), row.text()));
-            case Packed _ ->
-                    bodies.remove(command.bucket(), command.key(), row.text(), isErased, at);
-            case Streamed _ -> {} // DiscardedStreams remembers it.
-        }
+        bodies.remove(command.bucket(), command.key(), row.text(), isErased, at);
     }
 
     private void addToTotal(ForKey command, VersionId version, StoredSize change) {
@@ -235,6 +258,11 @@ final class AnnotationTables {
         } else {
             rows.put(TOTAL, at, total);
         }
+    }
+
+    /** An entry of the name index and the key of a removed annotation both end with this time. */
+    private static long sinceMs(byte[] bytes) {
+        return ByteBuffer.wrap(bytes).getLong(bytes.length - Long.BYTES);
     }
 
     private static Bytes nameKey(ForKey command, AnnotationRow row) {

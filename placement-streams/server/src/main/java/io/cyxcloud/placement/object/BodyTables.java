@@ -9,14 +9,14 @@ import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.object.ObjectCommand.UpdateEncryption;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.RemovedRow;
-import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.object.core.KeyHistory.FormerPack;
 import io.cyxcloud.placement.object.core.ObjectState;
+import io.cyxcloud.placement.row.RemovedRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.ByteBuffer;
@@ -69,27 +69,21 @@ final class BodyTables {
     /** Returns up to {@code rowsMax} removed versions of a key, without inline bytes. */
     List<RemovedRow> removed(BucketId bucket, String key, int rowsMax) {
         Bytes prefix = ObjectKeys.removedOfKey(bucket, key);
-        List<RemovedRow> found = new ArrayList<>();
-        rows.scan(
+        return rows.list(
                 prefix,
                 StoreKeys.after(prefix),
+                rowsMax,
                 (_, bytes) -> {
                     RemovedRow one = REMOVED.decode(bytes);
-                    found.add(new RemovedRow(withoutBytes(one.row()), one.removedMs()));
-                    return found.size() < rowsMax;
+                    return new RemovedRow(withoutBytes(one.row()), one.removedMs());
                 });
-        return found;
     }
 
     /** Returns up to {@code rowsMax} packs that versions of a key were relocated from. */
     List<FormerPack> formerPacks(BucketId bucket, String key, int rowsMax) {
         Bytes prefix = ObjectKeys.formerEntries(bucket, key);
-        List<FormerPack> found = new ArrayList<>();
-        rows.scan(
-                prefix,
-                StoreKeys.after(prefix),
-                (at, _) -> found.add(ObjectKeys.formerPack(at)) && found.size() < rowsMax);
-        return found;
+        return rows.list(
+                prefix, StoreKeys.after(prefix), rowsMax, (at, _) -> ObjectKeys.formerPack(at));
     }
 
     /** Returns the versions that were relocated from an entry within the history window. */
@@ -176,7 +170,8 @@ final class BodyTables {
         }
         retainFormerEntry(bucket, key, row, at);
         if (to instanceof Streamed streamed) { // It will not get a RemovedRow.
-            history.replaceBody(bucket, key, row.id(), streamed, row.version().encryption());
+            history.replaceBody(
+                    bucket, key, row.id(), streamed, row.version().attributes().encryption());
         }
     }
 

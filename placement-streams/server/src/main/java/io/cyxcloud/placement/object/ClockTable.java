@@ -2,8 +2,8 @@ package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.integrity.AlertKind;
-import io.cyxcloud.events.state.ClockRow;
 import io.cyxcloud.placement.clock.core.PartitionClock;
+import io.cyxcloud.placement.row.ClockRow;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.store.Rows;
 

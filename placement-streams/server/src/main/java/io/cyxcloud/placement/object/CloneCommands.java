@@ -1,29 +1,22 @@
 package io.cyxcloud.placement.object;
 
+import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
+
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ChangeClone;
-import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CreateClone;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
-import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.CloneChanged;
-import io.cyxcloud.events.object.WriteCondition;
-import io.cyxcloud.events.object.WriteMethod;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CloneStep;
-import io.cyxcloud.events.value.RequestOrigin;
-import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.object.core.CloneDecider;
 import io.cyxcloud.placement.object.core.ObjectDecider;
 import io.cyxcloud.placement.object.core.ObjectState;
-import io.cyxcloud.placement.object.core.SharedObjects;
-import io.cyxcloud.placement.restore.core.RestoredVersions;
 import io.cyxcloud.placement.runtime.core.Decision;
 import io.cyxcloud.placement.store.Rows;
 import java.util.List;
@@ -45,30 +38,6 @@ record CloneCommands(Rows rows, ObjectTables tables) {
 
     void inherit(ForKey command, CommandEffects effects) {
         sharing(effects).inherit(command.bucket(), command.key());
-    }
-
-    /** Returns the commit of the snapshot's object, or the command itself if there is none. */
-    ObjectCommand asCommit(RestoreFromSnapshot restore, long nowMs) {
-        CloneTables clones = tables.clones();
-        CloneTables.Located object =
-                clones.of(restore.bucket()).find(restore.snapshot()) == null
-                        ? null
-                        : clones.inherited(restore.snapshot(), restore.key());
-        if (object == null) {
-            return restore;
-        }
-        var id = new VersionId(restore.commandId().value());
-        return new CommitObject(
-                restore.commandId(),
-                restore.bucket(),
-                restore.key(),
-                RestoredVersions.of(object.row().version(), id, nowMs, 0),
-                restore.etag() == null
-                        ? new WriteCondition.IfAbsent()
-                        : new WriteCondition.IfEtag(restore.etag()),
-                WriteMethod.PUT,
-                0,
-                SharedObjects.annotationsFor(id, clones.annotations(object, restore.key())));
     }
 
     Decision<ObjectEvent, ObjectReply> decide(
@@ -103,7 +72,6 @@ record CloneCommands(Rows rows, ObjectTables tables) {
 
     void apply(
             ObjectCommand command,
-            RequestOrigin origin,
             ObjectState before,
             List<ObjectEvent> events,
             CommandEffects effects) {
@@ -111,7 +79,7 @@ record CloneCommands(Rows rows, ObjectTables tables) {
         if (command instanceof ForKey write) {
             sharing(effects).retain(write, before, events);
         }
-        effects.apply(command, origin, before, events);
+        effects.apply(command, before, events);
         ObjectEvent first = events.isEmpty() ? null : events.getFirst();
         switch (command) {
             case CreateClone create when first instanceof CloneChanged changed ->
@@ -138,9 +106,5 @@ record CloneCommands(Rows rows, ObjectTables tables) {
 
     private CopyOnWrite sharing(CommandEffects effects) {
         return new CopyOnWrite(tables.clones(), tables.sizes(), effects);
-    }
-
-    private static Decision<ObjectEvent, ObjectReply> rejected(Rejection reason, String detail) {
-        return Decision.reply(new ObjectRejected(reason, detail));
     }
 }

@@ -1,32 +1,33 @@
 package io.cyxcloud.placement.object;
 
+import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
+
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.query.StoredSize;
-import io.cyxcloud.events.state.CloneBaseRow;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.RemovedRow;
-import io.cyxcloud.events.state.RetainedRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Clone;
 import io.cyxcloud.events.value.ObjectName;
-import io.cyxcloud.events.value.RecordCopy;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.object.CloneTables.Entry;
 import io.cyxcloud.placement.object.CloneTables.Located;
 import io.cyxcloud.placement.object.core.CloneDecider;
 import io.cyxcloud.placement.object.core.ErasureDecider;
 import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.object.core.SharedObjects;
+import io.cyxcloud.placement.row.CloneBaseRow;
+import io.cyxcloud.placement.row.RemovedRow;
+import io.cyxcloud.placement.row.RetainedRow;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -38,7 +39,7 @@ import java.util.stream.Stream;
 
 /**
  * Extends one erasure to the bucket's snapshots. A fork is another bucket, so it keeps its object
- * as a copy does (D411).
+ * as a copy does.
  */
 final class CloneErasure {
     /** Bounds the references that one command gives to forks. */
@@ -113,12 +114,14 @@ final class CloneErasure {
         }
         if (sparesRestored) {
             return rejected(
-                    "another version has the same data because a snapshot was restored: erase all versions of the key");
+                    Rejection.INVALID_ARGUMENT,
+                    "another version has the same data because a snapshot was restored: purge all versions of the key");
         }
         if (readers.stream().filter(one -> !one.id().isSnapshot()).count() * erasedDataKeys.size()
                 > REFERENCES_MAX) {
             return rejected(
-                    "too many forks share the parts of this object: erase it in some of them first");
+                    Rejection.INVALID_ARGUMENT,
+                    "too many forks share the parts of this object: purge it in some of them first");
         }
         EraseObject hidden = inHiddenBucket(erase.bucket());
         if (!decision.events().isEmpty()
@@ -130,7 +133,8 @@ final class CloneErasure {
         }
         return entries.isEmpty() && erase.version() != null
                 ? rejected(
-                        "the version is unknown, but a deleted snapshot may have had it: erase all versions of the key, or trim the history")
+                        Rejection.INVALID_ARGUMENT,
+                        "the version is unknown, but a deleted snapshot may have had it: purge all versions of the key, or trim the history")
                 : Decision.of(
                         new ObjectAccepted(erase.version(), false),
                         new ObjectErased(
@@ -138,11 +142,8 @@ final class CloneErasure {
                                 erase.key(),
                                 List.of(),
                                 erase.requestedBy(),
-                                expiryMs));
-    }
-
-    private static Decision<ObjectEvent, ObjectReply> rejected(String detail) {
-        return Decision.reply(new ObjectRejected(Rejection.INVALID_ARGUMENT, detail));
+                                expiryMs,
+                                erase.origin()));
     }
 
     /** Erases the retained objects, including one that this command has retained. */
@@ -173,7 +174,7 @@ final class CloneErasure {
         effects.streamEvents()
                 .replaceAll(event ->
                         event instanceof StreamReleased released && released.erased()
-                                ? RecordCopy.with(released, "object", name)
+                                ? released.withObject(name)
                                 : event);
     }
 
@@ -182,7 +183,6 @@ final class CloneErasure {
         ObjectState state = tables.load(hidden);
         effects.apply(
                 hidden,
-                RequestOrigin.CLONES,
                 state,
                 ErasureDecider.eraseRetained(state, hidden, named, effects.at().logMs()));
     }
@@ -194,7 +194,8 @@ final class CloneErasure {
                 erase.key(),
                 null,
                 erase.requestedBy(),
-                false);
+                false,
+                RequestOrigin.CLONES);
     }
 
     private List<Entry> entries() {

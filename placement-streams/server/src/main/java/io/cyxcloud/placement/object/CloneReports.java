@@ -1,16 +1,16 @@
 package io.cyxcloud.placement.object;
 
-import io.cyxcloud.events.query.CloneSpace;
-import io.cyxcloud.events.query.CloneStatus;
-import io.cyxcloud.events.query.MetadataQuery.FindCloneSpace;
-import io.cyxcloud.events.query.MetadataQuery.FindClones;
-import io.cyxcloud.events.query.MetadataResponse.CloneSpaceResponse;
-import io.cyxcloud.events.query.MetadataResponse.ClonesResponse;
-import io.cyxcloud.events.state.RetainedRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Clone;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.api.query.CloneSpace;
+import io.cyxcloud.placement.api.query.CloneStatus;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindCloneSpace;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
+import io.cyxcloud.placement.api.query.MetadataResponse.CloneSpaceResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ClonesResponse;
 import io.cyxcloud.placement.object.CloneTables.Entry;
+import io.cyxcloud.placement.row.RetainedRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.ArrayList;

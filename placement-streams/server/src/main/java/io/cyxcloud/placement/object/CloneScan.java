@@ -1,18 +1,18 @@
 package io.cyxcloud.placement.object;
 
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.query.ListedObject;
-import io.cyxcloud.events.query.ListedVersion;
-import io.cyxcloud.events.query.VersionsQuery;
-import io.cyxcloud.events.state.CloneBaseRow;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ListedObject;
+import io.cyxcloud.placement.api.query.ListedVersion;
+import io.cyxcloud.placement.api.query.VersionsQuery;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.listing.core.Listing.Item;
 import io.cyxcloud.placement.listing.core.ListingPages;
 import io.cyxcloud.placement.object.CloneTables.Entry;
 import io.cyxcloud.placement.object.ObjectScan.RowVerdict;
 import io.cyxcloud.placement.object.core.SharedObjects;
+import io.cyxcloud.placement.row.CloneBaseRow;
 import io.cyxcloud.placement.store.Rows;
 import java.util.List;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.bucket.Lifecycle;
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.Clone;
 import io.cyxcloud.events.value.CloneState;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.object.CloneTables.Entry;
 import io.cyxcloud.placement.store.Rows;

@@ -3,18 +3,18 @@ package io.cyxcloud.placement.object;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.query.StoredSize;
-import io.cyxcloud.events.state.AnnotationRow;
-import io.cyxcloud.events.state.CloneBaseRow;
-import io.cyxcloud.events.state.ClonesRow;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.RetainedRow;
-import io.cyxcloud.events.state.RulesRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Clone;
 import io.cyxcloud.events.value.CloneState;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.row.AnnotationRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.object.core.SharedObjects;
+import io.cyxcloud.placement.row.CloneBaseRow;
+import io.cyxcloud.placement.row.ClonesRow;
+import io.cyxcloud.placement.row.RetainedRow;
+import io.cyxcloud.placement.row.RulesRow;
 import io.cyxcloud.placement.store.Rows;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the snapshots and forks of one partition, and resolves their keys (D409).
+ * Stores the snapshots and forks of one partition, and resolves their keys.
  *
  * <p>A clone starts without rows, and reads its source's current objects. Before the source first
  * changes a key after a cut, it writes an <i>entry</i> with the key's old state. The entry serves

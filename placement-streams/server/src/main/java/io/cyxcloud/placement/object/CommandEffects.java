@@ -12,7 +12,6 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.object.core.ObjectFold;
 import io.cyxcloud.placement.object.core.ObjectState;
@@ -51,12 +50,8 @@ final class CommandEffects {
     }
 
     /** Applies events to the state that they were decided on. */
-    void apply(
-            ObjectCommand command,
-            RequestOrigin origin,
-            ObjectState before,
-            List<ObjectEvent> decided) {
-        apply(command, origin, before, decided, at);
+    void apply(ObjectCommand command, ObjectState before, List<ObjectEvent> decided) {
+        apply(command, before, decided, at);
     }
 
     /**
@@ -81,7 +76,6 @@ final class CommandEffects {
                         false);
         apply(
                 scope,
-                RequestOrigin.CLONES,
                 tables.withRemovedAnnotations(scope, tables.load(scope), derived),
                 derived,
                 new CommandTimestamp(sinceMs, at.offset(), at.logMs()));
@@ -89,7 +83,6 @@ final class CommandEffects {
 
     private void apply(
             ObjectCommand command,
-            RequestOrigin origin,
             ObjectState before,
             List<ObjectEvent> decided,
             CommandTimestamp stamp) {
@@ -109,15 +102,12 @@ final class CommandEffects {
             if (event instanceof KeyClaimed claimed) {
                 tables.claim(claimed.bucket(), claimed.key());
             }
-            events.add(
-                    event instanceof ObjectEvent.OfKey ofKey
-                            ? withoutInlineBytes(ofKey).withOrigin(origin)
-                            : event);
+            events.add(withoutInlineBytes(event));
         }
     }
 
     /** The log has inline bytes once, in the command that the event names. */
-    private static ObjectEvent.OfKey withoutInlineBytes(ObjectEvent.OfKey event) {
+    private static ObjectEvent withoutInlineBytes(ObjectEvent event) {
         if (event instanceof ObjectCommitted e && e.version().body() instanceof Inline inline) {
             return new ObjectCommitted(
                     e.commandId(),
@@ -126,7 +116,8 @@ final class CommandEffects {
                     e.version().withBody(inline.withoutCiphertext()),
                     e.fromUpload(),
                     e.sequence(),
-                    e.nullVersion());
+                    e.nullVersion(),
+                    e.origin());
         }
         return event instanceof AnnotationsChanged changed ? changed.withoutInlineBytes() : event;
     }

@@ -8,21 +8,21 @@ import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
-import io.cyxcloud.events.query.StoredSize;
-import io.cyxcloud.events.state.CloneBaseRow;
-import io.cyxcloud.events.state.ClonesRow;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.RetainedRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Clone;
-import io.cyxcloud.events.value.RecordCopy;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.object.CloneTables.Entry;
 import io.cyxcloud.placement.object.CloneTables.Located;
 import io.cyxcloud.placement.object.core.ObjectFold;
 import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.object.core.SharedObjects;
+import io.cyxcloud.placement.row.CloneBaseRow;
+import io.cyxcloud.placement.row.ClonesRow;
+import io.cyxcloud.placement.row.RetainedRow;
 import java.util.List;
 import java.util.Objects;
 
@@ -130,11 +130,12 @@ record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects
                                         entry.key(),
                                         object.id(),
                                         effects.at().logMs(),
-                                        entry.sequence())),
+                                        entry.sequence(),
+                                        RequestOrigin.CLONES)),
                         effects.at().timeMs());
             }
         } else if (object != null && object.charged() && !hasSnapshot(readers)) {
-            clones.write(entry, entry.with(RecordCopy.with(object, "charged", false)));
+            clones.write(entry, entry.with(object.uncharged()));
         }
     }
 

@@ -2,11 +2,10 @@ package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
-import io.cyxcloud.events.query.MetadataResponse.ErasuresResponse;
-import io.cyxcloud.events.state.ErasureRow;
+import io.cyxcloud.placement.api.query.MetadataResponse.ErasuresResponse;
+import io.cyxcloud.placement.api.row.ErasureRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -47,21 +46,18 @@ final class ErasureTables {
     /** Drops the oldest erasures up to and including an offset. */
     void complete(long offset) {
         if (offset >= 0) {
-            List<Bytes> keys = new ArrayList<>();
-            rows.scan(
-                    FIRST,
-                    StoreKeys.next(ObjectKeys.pendingErasure(offset)),
-                    (key, _) -> keys.add(key) && keys.size() < DROPPED_PER_COMMAND_MAX);
+            List<Bytes> keys =
+                    rows.list(
+                            FIRST,
+                            StoreKeys.next(ObjectKeys.pendingErasure(offset)),
+                            DROPPED_PER_COMMAND_MAX,
+                            (key, _) -> key);
             keys.forEach(rows::drop);
         }
     }
 
     ErasuresResponse pending(int countMax, long logMs, boolean hasExpiredHistory) {
-        List<ErasureRow> oldest = new ArrayList<>();
-        rows.scan(
-                FIRST,
-                END,
-                (_, row) -> oldest.add(ERASURE.decode(row)) && oldest.size() < countMax);
+        List<ErasureRow> oldest = rows.list(FIRST, END, countMax, (_, row) -> ERASURE.decode(row));
         ErasureRow last = oldest.isEmpty() ? null : last();
         return last == null
                 ? new ErasuresResponse(List.of(), 0, -1, logMs, hasExpiredHistory)

@@ -2,9 +2,9 @@ package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.ByteBuffer;
@@ -75,7 +75,10 @@ public final class HistoryTables {
                         changed.put(
                                 at,
                                 row.withVersion(
-                                        row.version().withBody(body).withEncryption(encryption)));
+                                        row.version()
+                                                .withBody(body)
+                                                .withAttributes(
+                                                        old -> old.withEncryption(encryption))));
                     }
                     return true;
                 });
@@ -117,18 +120,25 @@ public final class HistoryTables {
         return last[0];
     }
 
+    /** Returns the history time at which a key's last row was superseded, or 0 if it has none. */
+    long supersededMs(BucketId bucket, String key) {
+        Bytes from = ObjectKeys.historyOfKey(bucket, key);
+        long[] untilMs = {0};
+        rows.scanBackward(
+                from,
+                StoreKeys.after(from),
+                (at, _) -> {
+                    untilMs[0] = ObjectKeys.historyUntilMs(at);
+                    return false;
+                });
+        return untilMs[0];
+    }
+
     /** Returns up to {@code rowsMax} history rows of a key, oldest first, without inline bytes. */
     List<ObjectRow> rows(BucketId bucket, String key, int rowsMax) {
         Bytes from = ObjectKeys.historyOfKey(bucket, key);
-        List<ObjectRow> found = new ArrayList<>();
-        rows.scan(
-                from,
-                StoreKeys.after(from),
-                (_, row) -> {
-                    found.add(VersionTables.OBJECT.decode(row));
-                    return found.size() < rowsMax;
-                });
-        return found;
+        return rows.list(
+                from, StoreKeys.after(from), rowsMax, (_, row) -> VersionTables.OBJECT.decode(row));
     }
 
     /**
@@ -151,6 +161,9 @@ public final class HistoryTables {
                     }
                     return true;
                 });
+        // Any erasure covers all removed annotations of the key.
+        Bytes annotations = ObjectKeys.ofKey('h', bucket, key);
+        rows.scan(annotations, StoreKeys.after(annotations), (at, _) -> erasedKeys.add(at));
         erasedKeys.forEach(rows::drop);
         versions.forEach(version -> rows.drop(ObjectKeys.removed(bucket, key, version)));
     }

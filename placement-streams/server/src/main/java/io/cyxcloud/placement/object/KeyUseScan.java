@@ -3,14 +3,14 @@ package io.cyxcloud.placement.object;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.UploadPart;
-import io.cyxcloud.events.query.KeyUse;
-import io.cyxcloud.events.query.KeyUseKind;
-import io.cyxcloud.events.query.MetadataQuery.FindKeyUses;
-import io.cyxcloud.events.query.MetadataResponse.KeyUsesResponse;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.RemovedRow;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.api.query.KeyUse;
+import io.cyxcloud.placement.api.query.KeyUseKind;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindKeyUses;
+import io.cyxcloud.placement.api.query.MetadataResponse.KeyUsesResponse;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.row.RemovedRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.ArrayList;
@@ -110,7 +110,7 @@ final class KeyUseScan {
                             ObjectKeys.bucketOf(at),
                             objectKey(at),
                             row == null ? null : new ExactVersion(row.sequence(), row.id()),
-                            row == null ? null : row.version().encryption(),
+                            row == null ? null : row.version().attributes().encryption(),
                             keys));
         }
     }

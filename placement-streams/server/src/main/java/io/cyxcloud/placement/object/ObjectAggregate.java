@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.object;
 
+import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
+
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
@@ -14,13 +16,12 @@ import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
 import io.cyxcloud.events.object.WriteCondition;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.SystemBucket;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.clock.core.SenderTime;
 import io.cyxcloud.placement.object.core.NotificationDeriver;
@@ -59,7 +60,6 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     /** A command with the state that it was decided on, and the events derived from it. */
     private record Decided(
             ObjectCommand command,
-            RequestOrigin origin,
             InputRecord at,
             PartitionClock clock,
             ObjectState before,
@@ -75,6 +75,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private final ErasureTables erasures;
     private final ClockTable clocks;
     private final CloneCommands clones;
+    private final Restores restores;
     private final SentReferences references;
     private EmittedOffsets.@Nullable Origin lastNotified;
     private long lastWatermarkMs;
@@ -89,6 +90,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         this.history = tables.versions().history();
         this.erasures = new ErasureTables(context.rows());
         this.clones = new CloneCommands(context.rows(), tables);
+        this.restores = new Restores(tables.versions(), tables.clones());
         this.clocks = new ClockTable(context.rows(), view.open());
         this.references = new SentReferences(context.rows(), limits.chunkPartitionCount());
         context.schedule(
@@ -141,21 +143,17 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private Change<ObjectReply> decide(
             ObjectCommand sent, InputRecord at, PartitionClock clock, CommandEffects effects) {
         ObjectCommand command =
-                sent instanceof RestoreFromSnapshot restore
-                        ? clones.asCommit(restore, clock.expiryMs())
-                        : tables.versions()
-                                .followRelocation(SenderTime.correct(sent, clock.expiryMs()));
+                restores.resolve(SenderTime.correct(sent, clock.expiryMs()), clock.expiryMs());
         ObjectState loaded = tables.load(command);
         Decision<ObjectEvent, ObjectReply> decision =
                 guard(
-                        clones.decide(loaded, command, clock),
+                        restores.withAnnotations(sent, clones.decide(loaded, command, clock)),
                         sent instanceof RestoreFromSnapshot ? sent : command,
                         clock);
         List<ObjectEvent> events = decision.events();
         ObjectState before = tables.withRemovedAnnotations(command, loaded, events);
-        RequestOrigin origin =
-                sent instanceof ForKey forKey ? forKey.origin() : RequestOrigin.UNKNOWN;
-        Decided decided = new Decided(command, origin, at, clock, before, events, effects);
+
+        Decided decided = new Decided(command, at, clock, before, events, effects);
         return new Change<>(
                 sent.commandId(), decision.reply(), () -> store(decided), () -> outputs(decided));
     }
@@ -170,10 +168,9 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
                 && imported.replica() == null
                 && command instanceof ForKey write
                 && tables.isClaimed(write.bucket(), write.key())) {
-            return Decision.reply(
-                    new ObjectRejected(
-                            Rejection.PRECONDITION_FAILED,
-                            "x-cyx-import-after: the key was changed during a read-through migration"));
+            return rejected(
+                    Rejection.PRECONDITION_FAILED,
+                    "x-cyx-import-after: the key was changed during a read-through migration");
         }
         long leaseMs = clock.leaseMs(command);
         return StreamLease.guardCopy(
@@ -189,7 +186,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         ObjectCommand command = decided.command();
         CommandEffects effects = decided.effects();
         long historyMs = decided.clock().historyMs();
-        clones.apply(command, decided.origin(), decided.before(), decided.events(), effects);
+        clones.apply(command, decided.before(), decided.events(), effects);
         storeForErasures(decided, effects.at());
         references.add(effects.streamEvents());
         // Write the time before the rows that depend on it. Readers use the opposite order.
@@ -266,9 +263,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         List<ObjectNotification> notifications =
                 NotificationDeriver.derive(
                         decided.before(),
-                        command.origin().equals(decided.origin())
-                                ? command
-                                : command.withOrigin(decided.origin()),
+                        command,
                         decided.events(),
                         at.offset(),
                         decided.clock().timeMs());

@@ -2,12 +2,13 @@ package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.object.Annotation;
 import io.cyxcloud.events.object.ObjectBody.Packed;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.api.row.AnnotationRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.object.core.KeyHistory.FormerPack;
 import io.cyxcloud.placement.store.KeyBuilder;
 import io.cyxcloud.placement.store.StoreKeys;
@@ -42,11 +43,13 @@ import org.jspecify.annotations.Nullable;
  * 'X'  bucket(16) escaped-key                     time of the key's latest erasure
  * 'Y'                                             history trim cutoff, Unix ms
  * 'a'  bucket(16) escaped-key annotation(16)      annotation
- * 'b'  bucket(16) escaped-key version(16)         id of the annotation with a name
- *      name-hash(16)
+ * 'b'  bucket(16) escaped-key version(16)         id of the annotation with a name, and the
+ *      name-hash(16)                              time at which it was written
  * 'c'  bucket(16) escaped-key                     key changed during a read-through; no value
  * 'e'  bucket(16) escaped-key sequence(8)         the key's object at the cuts since the previous
  *                                                 entry and up to this one; no value if it had none
+ * 'h'  bucket(16) escaped-key version(16)         removed annotation; its text is in 'j'
+ *      until(8) annotation(16) since(8)
  * 'i'  modified(8) bucket(16) escaped-key         inline ciphertext of an existing version, oldest
  *      [annotation(16)] sequence(8)               first; or of an annotation
  * 'j'  bucket(16) escaped-key version(16)         removed version with an inline or packed body
@@ -66,7 +69,7 @@ import org.jspecify.annotations.Nullable;
  * 'v'  bucket(16) escaped-key ~sequence(8)        noncurrent versions and delete markers, newest
  *                                                 first
  * 'w'  bucket(16) escaped-key                     key that a fork no longer inherits; no value
- * 'x'  until(8) row-key                           purge index for 'j' to 'm'; no value
+ * 'x'  until(8) row-key                           purge index for 'h' and 'j' to 'm'; no value
  * 'y'                                             history purge cutoff, Unix ms
  * </pre>
  *
@@ -175,6 +178,25 @@ final class ObjectKeys {
     /** Extracts the object key from the key of an annotation. */
     static String annotatedKey(Bytes row) {
         return escapedKey(row, UUID_BYTES);
+    }
+
+    /** Returns the key of an annotation that existed between two history times. */
+    static Bytes pastAnnotation(
+            BucketId bucket, String key, AnnotationRow row, long sinceMs, long untilMs) {
+        return pastAnnotations(bucket, key, row.version())
+                .number(untilMs)
+                .uuid(row.id().value())
+                .number(sinceMs)
+                .key();
+    }
+
+    /** Returns the lowest key of a version's annotations that were removed at a time or later. */
+    static Bytes pastAnnotationsFrom(BucketId bucket, String key, VersionId version, long untilMs) {
+        return pastAnnotations(bucket, key, version).number(untilMs).key();
+    }
+
+    private static KeyBuilder pastAnnotations(BucketId bucket, String key, VersionId version) {
+        return new KeyBuilder('h').uuid(bucket.value()).escaped(key).uuid(version.value());
     }
 
     static Bytes annotationTotal(BucketId bucket, String key, VersionId version) {

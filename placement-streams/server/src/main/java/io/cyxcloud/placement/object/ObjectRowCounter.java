@@ -1,8 +1,8 @@
 package io.cyxcloud.placement.object;
 
-import io.cyxcloud.events.query.ObjectCount;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.SystemBucket;
+import io.cyxcloud.placement.api.query.ObjectCount;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,16 +2,16 @@ package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.ObjectVersion;
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.query.ListedChecksum;
-import io.cyxcloud.events.query.ListedObject;
-import io.cyxcloud.events.query.ListedUpload;
-import io.cyxcloud.events.query.ListedVersion;
-import io.cyxcloud.events.query.UploadsQuery;
-import io.cyxcloud.events.query.VersionsQuery;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.UploadRow;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ListedChecksum;
+import io.cyxcloud.placement.api.query.ListedObject;
+import io.cyxcloud.placement.api.query.ListedUpload;
+import io.cyxcloud.placement.api.query.ListedVersion;
+import io.cyxcloud.placement.api.query.UploadsQuery;
+import io.cyxcloud.placement.api.query.VersionsQuery;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.UploadRow;
 import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.listing.core.Listing.Item;
 import io.cyxcloud.placement.store.Rows;
@@ -262,9 +262,9 @@ public final class ObjectScan {
                         version.sizeBytes(),
                         version.etag(),
                         version.modifiedMs(),
-                        version.storageClass(),
+                        version.attributes().storageClass(),
                         object.sinceMs(),
-                        owner(version.acl()),
+                        owner(version.attributes().acl()),
                         ListedChecksum.of(version)));
     }
 
@@ -277,8 +277,8 @@ public final class ObjectScan {
                         key,
                         upload.upload(),
                         upload.startedMs(),
-                        upload.template().storageClass(),
-                        owner(upload.template().acl()),
+                        upload.template().attributes().storageClass(),
+                        owner(upload.template().attributes().acl()),
                         upload.template().initiator(),
                         upload.template().checksum(),
                         upload.versioned()));

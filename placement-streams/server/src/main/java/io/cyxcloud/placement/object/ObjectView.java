@@ -3,46 +3,47 @@ package io.cyxcloud.placement.object;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
-import io.cyxcloud.events.query.Expiry;
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.query.ListedObject;
-import io.cyxcloud.events.query.ListedUpload;
-import io.cyxcloud.events.query.ListedVersion;
-import io.cyxcloud.events.query.MetadataQuery.FindAnnotations;
-import io.cyxcloud.events.query.MetadataQuery.FindCloneSpace;
-import io.cyxcloud.events.query.MetadataQuery.FindClones;
-import io.cyxcloud.events.query.MetadataQuery.FindDueTransitions;
-import io.cyxcloud.events.query.MetadataQuery.FindErasures;
-import io.cyxcloud.events.query.MetadataQuery.FindInlineVersions;
-import io.cyxcloud.events.query.MetadataQuery.FindKeyUses;
-import io.cyxcloud.events.query.MetadataQuery.FindUnreplicated;
-import io.cyxcloud.events.query.MetadataResponse.AnnotationsResponse;
-import io.cyxcloud.events.query.MetadataResponse.CloneSpaceResponse;
-import io.cyxcloud.events.query.MetadataResponse.ClonesResponse;
-import io.cyxcloud.events.query.MetadataResponse.ErasuresResponse;
-import io.cyxcloud.events.query.MetadataResponse.KeyUsesResponse;
-import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
-import io.cyxcloud.events.query.MetadataResponse.UnreplicatedResponse;
-import io.cyxcloud.events.query.MetadataTable;
-import io.cyxcloud.events.query.ObjectCount;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.PackMember;
-import io.cyxcloud.events.query.PartPage;
-import io.cyxcloud.events.query.StoredSize;
-import io.cyxcloud.events.query.UploadsQuery;
-import io.cyxcloud.events.query.VersionsQuery;
-import io.cyxcloud.events.state.CloneBaseRow;
-import io.cyxcloud.events.state.FenceRow;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.UploadId;
+import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.query.Expiry;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ListedObject;
+import io.cyxcloud.placement.api.query.ListedUpload;
+import io.cyxcloud.placement.api.query.ListedVersion;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindAnnotations;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindCloneSpace;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDueTransitions;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindErasures;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindInlineVersions;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindKeyUses;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
+import io.cyxcloud.placement.api.query.MetadataResponse.AnnotationsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.CloneSpaceResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ClonesResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ErasuresResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.KeyUsesResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
+import io.cyxcloud.placement.api.query.MetadataTable;
+import io.cyxcloud.placement.api.query.ObjectCount;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.PackMember;
+import io.cyxcloud.placement.api.query.PartPage;
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.query.UploadsQuery;
+import io.cyxcloud.placement.api.query.VersionsQuery;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.lifecycle.core.Expirations;
 import io.cyxcloud.placement.listing.core.Listing;
+import io.cyxcloud.placement.row.CloneBaseRow;
+import io.cyxcloud.placement.row.FenceRow;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.PartitionDigester;
@@ -147,17 +148,23 @@ public final class ObjectView implements PartitionView {
                         true,
                         versions.annotations()
                                 .find(
-                                        new FindAnnotations(
-                                                find.partition(),
-                                                shared.bucket(),
-                                                find.key(),
-                                                shared.stored(),
-                                                find.name())),
+                                        shared.bucket(),
+                                        find.key(),
+                                        shared.stored().id(),
+                                        find.name()),
+                        fence);
+            }
+            VersionId id = find.version().id();
+            if (find.asOfMs() > 0) {
+                long historyMs = ClockTable.read(rows).historyMs(find.asOfMs());
+                return new AnnotationsResponse(
+                        historyMs >= versions.history().completeFromMs(),
+                        versions.annotations().asOf(find.bucket(), find.key(), id, historyMs),
                         fence);
             }
             return new AnnotationsResponse(
                     versions.find(find.bucket(), find.key(), find.version()) != null,
-                    versions.annotations().find(find),
+                    versions.annotations().find(find.bucket(), find.key(), id, find.name()),
                     fence);
         });
     }
@@ -210,6 +217,16 @@ public final class ObjectView implements PartitionView {
         return open.readAtomically(() ->
                 tables.versions()
                         .latestTags(bucket, key, past, ClockTable.read(rows).historyMs(timeMs)));
+    }
+
+    /** Returns the history time of a key's last change in ms, or 0 if none is known. */
+    public long changedMs(BucketId bucket, String key) {
+        return open.readAtomically(() -> {
+            ObjectRow current = tables.versions().current(bucket, key);
+            return current != null
+                    ? current.sinceMs()
+                    : tables.versions().history().supersededMs(bucket, key);
+        });
     }
 
     /** Returns the erasures that no purge has completed yet. */

@@ -1,11 +1,11 @@
 package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.object.ObjectBody.Inline;
-import io.cyxcloud.events.query.MetadataQuery.FindInlineVersions;
-import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
-import io.cyxcloud.events.query.PackMember;
-import io.cyxcloud.events.query.StoredVersion;
-import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindInlineVersions;
+import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
+import io.cyxcloud.placement.api.query.PackMember;
+import io.cyxcloud.placement.api.query.StoredVersion;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;

@@ -2,15 +2,15 @@ package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.RecordReplication;
-import io.cyxcloud.events.query.MetadataQuery.FindUnreplicated;
-import io.cyxcloud.events.query.MetadataResponse.UnreplicatedResponse;
-import io.cyxcloud.events.query.StoredSize;
-import io.cyxcloud.events.query.Unreplicated;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.ReplicationStatus;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.query.Unreplicated;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.store.KeyBuilder;
 import io.cyxcloud.placement.store.Rows;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Indexes the versions of one partition that await replication. The command that writes a version
  * also queues it, so the oldest entry is the exact recovery point, and no outage can outlast the
- * queue (D414).
+ * queue.
  */
 record ReplicationQueue(Rows rows) {
     private static final int PAGE_MAX = 1_000;

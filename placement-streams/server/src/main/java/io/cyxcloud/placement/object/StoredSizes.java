@@ -1,10 +1,10 @@
 package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.object.UploadPart;
-import io.cyxcloud.events.query.StoredSize;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.store.Rows;
 import java.nio.ByteBuffer;
 import java.util.Collection;

@@ -1,10 +1,10 @@
 package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.object.ObjectBody;
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;

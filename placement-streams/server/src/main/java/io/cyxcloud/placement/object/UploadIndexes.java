@@ -1,10 +1,10 @@
 package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
-import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.store.Rows;
 import java.nio.ByteBuffer;

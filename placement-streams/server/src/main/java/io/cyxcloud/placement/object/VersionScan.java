@@ -1,17 +1,17 @@
 package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.object.ObjectVersion;
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.query.ListedChecksum;
-import io.cyxcloud.events.query.ListedVersion;
-import io.cyxcloud.events.query.VersionsQuery;
-import io.cyxcloud.events.state.MarkerRow;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ListedChecksum;
+import io.cyxcloud.placement.api.query.ListedVersion;
+import io.cyxcloud.placement.api.query.VersionsQuery;
+import io.cyxcloud.placement.api.row.MarkerRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.listing.core.Listing.Item;
 import io.cyxcloud.placement.listing.core.ListingPages;
 import io.cyxcloud.placement.store.Rows;
@@ -106,8 +106,8 @@ final class VersionScan {
                         version.sizeBytes(),
                         version.etag(),
                         version.modifiedMs(),
-                        version.storageClass(),
-                        ObjectScan.owner(version.acl()),
+                        version.attributes().storageClass(),
+                        ObjectScan.owner(version.attributes().acl()),
                         ListedChecksum.of(version),
                         row.wasUploadedInParts(),
                         row.replication());

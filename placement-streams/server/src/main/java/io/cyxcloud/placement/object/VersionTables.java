@@ -3,10 +3,10 @@ package io.cyxcloud.placement.object;
 import io.cyxcloud.events.bucket.LifecycleRule;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.object.Annotation;
+import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
-import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
@@ -17,20 +17,20 @@ import io.cyxcloud.events.object.ObjectCommand.RecordReplication;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.ReplicaOrigin;
-import io.cyxcloud.events.query.StoredVersion;
-import io.cyxcloud.events.state.MarkerRow;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.RemovedRow;
-import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
+import io.cyxcloud.placement.api.query.StoredVersion;
+import io.cyxcloud.placement.api.row.MarkerRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.object.core.ErasureDecider;
 import io.cyxcloud.placement.object.core.KeyHistory;
 import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.object.core.ReplicationDecider;
+import io.cyxcloud.placement.row.RemovedRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.ByteBuffer;
@@ -66,7 +66,7 @@ public final class VersionTables {
         this.history = new HistoryTables(rows);
         this.bodies = new BodyTables(rows, history);
         this.uploadIndexes = new UploadIndexes(rows);
-        this.annotations = new AnnotationTables(rows, bodies);
+        this.annotations = new AnnotationTables(rows, bodies, history);
     }
 
     AnnotationTables annotations() {
@@ -237,7 +237,8 @@ public final class VersionTables {
 
     /**
      * Returns a version, existing or removed, with its current body including inline bytes. A
-     * removed version is found only if its body is inline or packed.
+     * removed version is found only if its body is inline or packed, or it is the text of an
+     * annotation.
      */
     @Nullable StoredVersion findStored(BucketId bucket, String key, ExactVersion version) {
         VersionRow existing =
@@ -254,33 +255,25 @@ public final class VersionTables {
     }
 
     /**
-     * Returns the command, with the current location of the data if it restores a pack entry that
+     * Returns a restore's version, with the current location of the data if it is a pack entry that
      * was relocated after the sender read it. The old pack may be deleted before the restore's
      * lease ends.
      */
-    ObjectCommand followRelocation(ObjectCommand command) {
-        if (!(command instanceof CommitObject commit
-                && commit.restoredFromMs() > 0
-                && commit.version().body() instanceof Packed entry)) {
-            return command;
+    ObjectVersion followRelocation(CommitObject commit) {
+        if (!(commit.version().body() instanceof Packed entry)) {
+            return commit.version();
         }
         for (ExactVersion version : bodies.movedFrom(commit.bucket(), commit.key(), entry)) {
             StoredVersion moved = findStored(commit.bucket(), commit.key(), version);
             if (moved != null) {
                 ObjectBody body = moved.row().version().body().withLease(entry.leaseEndMs());
-                return new CommitObject(
-                        commit.commandId(),
-                        commit.bucket(),
-                        commit.key(),
-                        commit.version()
-                                .withBody(body)
-                                .withEncryption(moved.row().version().encryption()),
-                        commit.condition(),
-                        commit.method(),
-                        commit.restoredFromMs());
+                Encryption encryption = moved.row().version().attributes().encryption();
+                return commit.version()
+                        .withBody(body)
+                        .withAttributes(old -> old.withEncryption(encryption));
             }
         }
-        return command;
+        return commit.version();
     }
 
     /** Returns the object that was current at a log time in Unix ms, including inline bytes. */
@@ -301,7 +294,10 @@ public final class VersionTables {
         }
         ObjectVersion latest = stored.row().version();
         return past.withVersion(
-                past.version().withBody(latest.body()).withEncryption(latest.encryption()));
+                past.version()
+                        .withBody(latest.body())
+                        .withAttributes(
+                                old -> old.withEncryption(latest.attributes().encryption())));
     }
 
     /** See {@link ObjectView#latestTags}. Sets equal to that of {@code past} are omitted. */
@@ -317,8 +313,8 @@ public final class VersionTables {
             latest = history.lastState(bucket, key, past, timeMs);
         }
         return Stream.concat(Stream.of(latest), Stream.ofNullable(current))
-                .map(row -> row.version().tags())
-                .filter(tags -> !tags.equals(past.version().tags()))
+                .map(row -> row.version().attributes().tags())
+                .filter(tags -> !tags.equals(past.version().attributes().tags()))
                 .distinct()
                 .toList();
     }
@@ -406,15 +402,7 @@ public final class VersionTables {
     /** Returns the newest {@code count} noncurrent versions and delete markers. */
     List<VersionRow> newest(BucketId bucket, String key, int count) {
         Bytes prefix = ObjectKeys.versionsOfKey(bucket, key);
-        List<VersionRow> found = new ArrayList<>(count);
-        rows.scan(
-                prefix,
-                StoreKeys.after(prefix),
-                (_, row) -> {
-                    found.add(VERSION.decode(row));
-                    return found.size() < count;
-                });
-        return found;
+        return rows.list(prefix, StoreKeys.after(prefix), count, (_, row) -> VERSION.decode(row));
     }
 
     private static Optional<Long> nullSequence(SortedMap<Long, VersionRow> noncurrent) {

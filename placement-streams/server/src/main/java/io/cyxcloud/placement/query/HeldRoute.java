@@ -2,10 +2,10 @@ package io.cyxcloud.placement.query;
 
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.AlertKind;
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.placement.api.MetadataRoute;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +51,7 @@ public record HeldRoute(MetadataRoute route, Supplier<Optional<String>> reason)
             return reason.get()
                     .map(text ->
                             new MetadataResponse.AlertsResponse(
-                                    List.of(new Alert(AlertKind.LOG_DIVERGED, true, text))));
+                                    List.of(new Alert(AlertKind.LOG_UNCONFIRMED, true, text))));
         }
         return query instanceof MetadataQuery.BucketTableQuery
                 ? reason.get().map(MetadataResponse.UnavailableResponse::new)

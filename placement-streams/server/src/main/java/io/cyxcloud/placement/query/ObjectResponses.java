@@ -1,28 +1,27 @@
 package io.cyxcloud.placement.query;
 
-import io.cyxcloud.events.query.MetadataQuery.FindObject;
-import io.cyxcloud.events.query.MetadataQuery.FindObjectAsOf;
-import io.cyxcloud.events.query.MetadataQuery.FindParts;
-import io.cyxcloud.events.query.MetadataQuery.ListObjects;
-import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
-import io.cyxcloud.events.query.MetadataQuery.ListUploads;
-import io.cyxcloud.events.query.MetadataQuery.ListVersions;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.HistoryResponse;
-import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
-import io.cyxcloud.events.query.MetadataResponse.ObjectPageResponse;
-import io.cyxcloud.events.query.MetadataResponse.ObjectResponse;
-import io.cyxcloud.events.query.MetadataResponse.OutOfHistoryResponse;
-import io.cyxcloud.events.query.MetadataResponse.PartsResponse;
-import io.cyxcloud.events.query.MetadataResponse.UploadPageResponse;
-import io.cyxcloud.events.query.MetadataResponse.VersionPageResponse;
-import io.cyxcloud.events.state.MarkerRow;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindParts;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListUploads;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListVersions;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.HistoryResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.InvalidQueryResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ObjectPageResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ObjectResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.OutOfHistoryResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.PartsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UploadPageResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.VersionPageResponse;
+import io.cyxcloud.placement.api.row.MarkerRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.listing.core.ListingPages;
 import io.cyxcloud.placement.object.ObjectView;
-import io.cyxcloud.placement.runtime.PartitionHistory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -104,8 +103,8 @@ final class ObjectResponses {
     }
 
     static MetadataResponse history(ObjectView view) {
-        PartitionHistory history = view.history();
-        return new HistoryResponse(history.logMs(), view.horizonMs(), history.fromMs());
+        return new HistoryResponse(
+                view.clock().historyMs(), view.horizonMs(), view.history().fromMs());
     }
 
     static MetadataResponse parts(ObjectView view, FindParts find) {

@@ -1,11 +1,11 @@
 package io.cyxcloud.placement.query;
 
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
-import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.trace.TraceContext;
 import io.cyxcloud.placement.api.MetadataRoute;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.NotOwnerResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.placement.query.QueryListener.Outcome;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.cyxcloud.placement.query;
 
-import io.cyxcloud.events.query.MetadataTable;
-import io.cyxcloud.events.query.OwnedPartition;
+import io.cyxcloud.placement.api.query.MetadataTable;
+import io.cyxcloud.placement.api.query.OwnedPartition;
 import java.util.List;
 
 /** Supplies this instance's view of which instance serves each partition. */

@@ -1,14 +1,14 @@
 package io.cyxcloud.placement.query;
 
 import io.cyxcloud.events.codec.UnreadableRecordException;
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataQuery.FindChunks;
-import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
-import io.cyxcloud.events.query.MetadataQuery.FindOwners;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
-import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.placement.api.MetadataRoute;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindChunks;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindHeldShards;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindOwners;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.InvalidQueryResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.placement.protocol.QueryPeer;
 import io.cyxcloud.placement.protocol.QueryProtocol;
 import io.cyxcloud.placement.protocol.WakeupBatch;
@@ -93,7 +93,7 @@ final class QueryExecutor {
             return;
         }
         if (!isPermitted(peer, query)) {
-            out.accept(encoded(new InvalidQueryResponse("a node may query only its own shards")));
+            out.accept(encoded(new InvalidQueryResponse("a disk may query only its own shards")));
             return;
         }
         Semaphore permitSource = acquirePermit(query);
@@ -122,7 +122,7 @@ final class QueryExecutor {
 
     /** A node cannot read the object and identity topics, so it must not read their rows either. */
     private static boolean isPermitted(QueryPeer peer, MetadataQuery query) {
-        return !peer.role().equals("node")
+        return !peer.role().equals("disk")
                 || query instanceof FindOwners
                 || (query instanceof FindHeldShards held
                         && held.node().value().equals(peer.name()));

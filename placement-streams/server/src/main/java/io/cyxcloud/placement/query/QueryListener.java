@@ -1,6 +1,6 @@
 package io.cyxcloud.placement.query;
 
-import io.cyxcloud.events.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery;
 
 /** Observes completed queries. Implementations must be thread-safe and must not block or throw. */
 @FunctionalInterface

@@ -1,11 +1,11 @@
 package io.cyxcloud.placement.query;
 
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
 import io.cyxcloud.events.trace.TraceContext;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.InvalidQueryResponse;
 import io.cyxcloud.placement.protocol.FrameWriter;
 import io.cyxcloud.placement.protocol.QueryFrames;
 import io.cyxcloud.placement.protocol.QueryPeer;
@@ -44,7 +44,7 @@ public final class QueryServer implements AutoCloseable {
 
     private static final Duration STOP_MAX = Duration.ofSeconds(10);
     private static final Set<String> ROLES =
-            Set.of("gateway", "repair", "node", "operator", "placement", "console");
+            Set.of("gateway", "repair", "disk", "operator", "metadata", "console", "worker");
     private static final Logger LOG = LoggerFactory.getLogger(QueryServer.class);
 
     private final Vertx vertx;

@@ -2,77 +2,80 @@ package io.cyxcloud.placement.query;
 
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.IdentityReply;
-import io.cyxcloud.events.query.BucketReply.BucketDone;
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataQuery.FindAlerts;
-import io.cyxcloud.events.query.MetadataQuery.FindAnnotations;
-import io.cyxcloud.events.query.MetadataQuery.FindBucket;
-import io.cyxcloud.events.query.MetadataQuery.FindBucketOutcome;
-import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
-import io.cyxcloud.events.query.MetadataQuery.FindChunkCounts;
-import io.cyxcloud.events.query.MetadataQuery.FindChunks;
-import io.cyxcloud.events.query.MetadataQuery.FindCloneSpace;
-import io.cyxcloud.events.query.MetadataQuery.FindClones;
-import io.cyxcloud.events.query.MetadataQuery.FindCodedStreams;
-import io.cyxcloud.events.query.MetadataQuery.FindDigest;
-import io.cyxcloud.events.query.MetadataQuery.FindDueTransitions;
-import io.cyxcloud.events.query.MetadataQuery.FindEntities;
-import io.cyxcloud.events.query.MetadataQuery.FindErasures;
-import io.cyxcloud.events.query.MetadataQuery.FindGenerations;
-import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
-import io.cyxcloud.events.query.MetadataQuery.FindHistory;
-import io.cyxcloud.events.query.MetadataQuery.FindIdentityOutcome;
-import io.cyxcloud.events.query.MetadataQuery.FindInlineVersions;
-import io.cyxcloud.events.query.MetadataQuery.FindKeyUses;
-import io.cyxcloud.events.query.MetadataQuery.FindObject;
-import io.cyxcloud.events.query.MetadataQuery.FindObjectAsOf;
-import io.cyxcloud.events.query.MetadataQuery.FindObjectCounts;
-import io.cyxcloud.events.query.MetadataQuery.FindObjectOutcome;
-import io.cyxcloud.events.query.MetadataQuery.FindOwners;
-import io.cyxcloud.events.query.MetadataQuery.FindPackMembers;
-import io.cyxcloud.events.query.MetadataQuery.FindPackedVersions;
-import io.cyxcloud.events.query.MetadataQuery.FindPacks;
-import io.cyxcloud.events.query.MetadataQuery.FindParts;
-import io.cyxcloud.events.query.MetadataQuery.FindRemnants;
-import io.cyxcloud.events.query.MetadataQuery.FindSetting;
-import io.cyxcloud.events.query.MetadataQuery.FindSharedErasures;
-import io.cyxcloud.events.query.MetadataQuery.FindStoredSize;
-import io.cyxcloud.events.query.MetadataQuery.FindUnreplicated;
-import io.cyxcloud.events.query.MetadataQuery.FindUsers;
-import io.cyxcloud.events.query.MetadataQuery.ListClaims;
-import io.cyxcloud.events.query.MetadataQuery.ListObjects;
-import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
-import io.cyxcloud.events.query.MetadataQuery.ListUploads;
-import io.cyxcloud.events.query.MetadataQuery.ListVersions;
-import io.cyxcloud.events.query.MetadataQuery.ReencodingQuery;
-import io.cyxcloud.events.query.MetadataQuery.RelocationQuery;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.AlertsResponse;
-import io.cyxcloud.events.query.MetadataResponse.BucketOutcomeResponse;
-import io.cyxcloud.events.query.MetadataResponse.BucketResponse;
-import io.cyxcloud.events.query.MetadataResponse.ChunkCountsResponse;
-import io.cyxcloud.events.query.MetadataResponse.ChunksResponse;
-import io.cyxcloud.events.query.MetadataResponse.DigestResponse;
-import io.cyxcloud.events.query.MetadataResponse.EntitiesResponse;
-import io.cyxcloud.events.query.MetadataResponse.IdentityOutcomeResponse;
-import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
-import io.cyxcloud.events.query.MetadataResponse.ObjectCountsResponse;
-import io.cyxcloud.events.query.MetadataResponse.ObjectOutcomeResponse;
-import io.cyxcloud.events.query.MetadataResponse.ObjectPageResponse;
-import io.cyxcloud.events.query.MetadataResponse.OutcomeUnknownResponse;
-import io.cyxcloud.events.query.MetadataResponse.OwnersResponse;
-import io.cyxcloud.events.query.MetadataResponse.SettingResponse;
-import io.cyxcloud.events.query.MetadataResponse.StoredSizeResponse;
-import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
-import io.cyxcloud.events.query.MetadataResponse.UsersResponse;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
-import io.cyxcloud.events.state.BucketRow;
-import io.cyxcloud.events.state.MarkerRow;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.api.MetadataRoute;
+import io.cyxcloud.placement.api.query.BucketReply.BucketDone;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindAlerts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindAnnotations;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBucket;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBucketOutcome;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindChunkCounts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindChunks;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindCloneSpace;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindCodedStreams;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDigest;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDueTransitions;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindEntities;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindErasures;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindGenerations;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindHeldShards;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindHistory;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindIdentityOutcome;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindInlineVersions;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindKeyUses;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindLastChange;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectCounts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectOutcome;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindOwners;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindPackMembers;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindPackedVersions;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindPacks;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindParts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindSetting;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindSharedErasures;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindStoredSize;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindUsers;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListClaims;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListUploads;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListVersions;
+import io.cyxcloud.placement.api.query.MetadataQuery.ReencodingQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery.RelocationQuery;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.AlertsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.BucketOutcomeResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.BucketResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunksResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.DigestResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.EntitiesResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.IdentityOutcomeResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.LastChangeResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.NotOwnerResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ObjectCountsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ObjectOutcomeResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ObjectPageResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.OutcomeUnknownResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.OwnersResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.SettingResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.StoredSizeResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnavailableResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UsersResponse;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectWritten;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.MarkerRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.bucket.BucketView;
 import io.cyxcloud.placement.chunk.ChunkView;
 import io.cyxcloud.placement.identity.IdentityView;
@@ -181,6 +184,7 @@ public final class QueryService implements MetadataRoute {
                             view.open(), find.offset(), () -> outcome(view, find));
                 }
                 case FindBuckets _,
+                        FindJobs _,
                         FindUsers _,
                         FindEntities _,
                         FindObjectAsOf _,
@@ -188,6 +192,7 @@ public final class QueryService implements MetadataRoute {
                         FindRemnants _,
                         FindSharedErasures _,
                         FindHistory _,
+                        FindLastChange _,
                         FindStoredSize _,
                         FindAnnotations _,
                         FindClones _,
@@ -287,6 +292,10 @@ public final class QueryService implements MetadataRoute {
                 barrier.awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
                 yield view.buckets(find);
             }
+            case FindJobs find -> {
+                barrier.awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
+                yield view.jobs(find);
+            }
             case FindSetting find -> {
                 barrier.awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
                 yield setting(view, find);
@@ -359,6 +368,8 @@ public final class QueryService implements MetadataRoute {
                             : logTimeNotReached(find.timeMs());
             case FindErasures find -> view.erasures(find);
             case FindHistory _ -> ObjectResponses.history(view);
+            case FindLastChange find ->
+                    new LastChangeResponse(view.changedMs(find.bucket(), find.key()));
             case FindAnnotations find -> view.annotations(find);
             case FindClones find -> view.clones(find);
             case FindUnreplicated find -> view.unreplicated(find);
@@ -489,8 +500,7 @@ public final class QueryService implements MetadataRoute {
     private MetadataResponse outcomeUnknown(long offset) {
         return new OutcomeUnknownResponse(
                 served.evidence().finding().isPresent()
-                        ? "the event log lost records; an operator must run 'cyxcloud log"
-                                + " reconcile'"
+                        ? "the event log lost records; an operator must run 'cyxcloud recover'"
                         : "the command at " + offset + " was applied");
     }
 

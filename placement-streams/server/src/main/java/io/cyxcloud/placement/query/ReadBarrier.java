@@ -1,8 +1,8 @@
 package io.cyxcloud.placement.query;
 
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.NotOwnerResponse;
 import io.cyxcloud.placement.runtime.NotServedException;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import java.util.Optional;

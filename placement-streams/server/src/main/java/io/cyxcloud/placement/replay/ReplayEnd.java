@@ -1,6 +1,6 @@
 package io.cyxcloud.placement.replay;
 
-import io.cyxcloud.events.query.AppliedPosition;
+import io.cyxcloud.placement.api.query.AppliedPosition;
 import java.util.List;
 
 /** The point at which a replay stops. */

@@ -8,7 +8,4 @@ import io.cyxcloud.placement.store.CheckpointSource;
  * @param checkpoints used for the partitions whose inputs are truncated
  * @param preferCheckpoint whether to use a checkpoint also if the whole log is available
  */
-public record ReplayStart(CheckpointSource checkpoints, boolean preferCheckpoint) {
-    /** For a log that is not truncated. */
-    public static final ReplayStart BEGINNING = new ReplayStart(CheckpointSource.NONE, false);
-}
+public record ReplayStart(CheckpointSource checkpoints, boolean preferCheckpoint) {}

@@ -1,7 +1,7 @@
 package io.cyxcloud.placement.replay;
 
-import io.cyxcloud.events.query.MetadataTable;
-import io.cyxcloud.events.query.PartitionDigest;
+import io.cyxcloud.placement.api.query.MetadataTable;
+import io.cyxcloud.placement.api.query.PartitionDigest;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StandaloneRocksStore;

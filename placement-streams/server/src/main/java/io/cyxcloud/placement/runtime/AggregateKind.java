@@ -1,8 +1,8 @@
 package io.cyxcloud.placement.runtime;
 
-import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.api.query.MetadataTable;
 import java.util.List;
 import java.util.Map;
 

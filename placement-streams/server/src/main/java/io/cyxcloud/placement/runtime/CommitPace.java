@@ -6,10 +6,10 @@ import java.util.Set;
 import java.util.WeakHashMap;
 
 /**
- * Chooses when a stream thread commits ahead of Kafka Streams' interval (D461). A commit holds up
- * commands for five rounds of syncs, so it waits for a pause between object commands. Changes of
- * buckets, identities and membership do not wait for one. Times come from {@link System#nanoTime}.
- * Confined to the stream thread.
+ * Chooses when a stream thread commits ahead of Kafka Streams' interval. A commit holds up commands
+ * for five rounds of syncs, so it waits for a pause between object commands. Changes of buckets,
+ * identities and membership do not wait for one. Times come from {@link System#nanoTime}. Confined
+ * to the stream thread.
  */
 public final class CommitPace {
 

@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.runtime;
 
+import io.cyxcloud.events.log.OnDemandPunctuator;
 import io.cyxcloud.placement.store.Rows;
 import java.time.Duration;
 import java.util.function.Consumer;

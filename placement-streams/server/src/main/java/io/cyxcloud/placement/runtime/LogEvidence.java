@@ -26,8 +26,7 @@ public final class LogEvidence {
     public void report(String evidence) {
         if (finding.getAndUpdate(known -> known.or(() -> Optional.of(evidence))).isEmpty()) {
             LOG.error(
-                    "The event log lost records: {}. Shard deletion stops until 'cyxcloud log"
-                            + " reconcile' has run",
+                    "The event log lost records: {}. Shard deletion stops until 'cyxcloud recover' has run",
                     evidence);
         }
     }

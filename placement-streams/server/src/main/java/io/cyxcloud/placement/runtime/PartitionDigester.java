@@ -1,9 +1,9 @@
 package io.cyxcloud.placement.runtime;
 
-import io.cyxcloud.events.query.AppliedPosition;
-import io.cyxcloud.events.query.MetadataTable;
-import io.cyxcloud.events.query.PartitionDigest;
 import io.cyxcloud.events.topic.TopicPrefix;
+import io.cyxcloud.placement.api.query.AppliedPosition;
+import io.cyxcloud.placement.api.query.MetadataTable;
+import io.cyxcloud.placement.api.query.PartitionDigest;
 import io.cyxcloud.placement.store.DigestFilter;
 import io.cyxcloud.placement.store.DigestScan;
 import io.cyxcloud.placement.store.Rows;

@@ -129,7 +129,7 @@ final class FoldSupervisor implements AutoCloseable {
     Optional<String> problem() {
         KafkaStreams running = streams;
         if (running == null) {
-            return Optional.of("its folds are paused until 'cyxcloud log reconcile' has finished");
+            return Optional.of("its folds are paused until 'cyxcloud recover' has finished");
         }
         KafkaStreams.State state = running.state();
         return state == KafkaStreams.State.RUNNING

@@ -1,6 +1,6 @@
 package io.cyxcloud.placement.server;
 
-import io.cyxcloud.events.query.MetadataTable;
+import io.cyxcloud.placement.api.query.MetadataTable;
 
 /**
  * The fold progress of a locally served partition.

@@ -9,7 +9,6 @@ import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
-import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
@@ -19,6 +18,7 @@ import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.LocalInstance;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.clock.ClockMonitor;
 import io.cyxcloud.placement.endoffsets.KafkaEndOffsets;
 import io.cyxcloud.placement.integrity.DerivedTopics;
@@ -27,7 +27,7 @@ import io.cyxcloud.placement.lifecycle.LifecycleSweep;
 import io.cyxcloud.placement.membership.core.ListeningClock;
 import io.cyxcloud.placement.query.ArchiveEndpoint;
 import io.cyxcloud.placement.query.HeldRoute;
-import io.cyxcloud.placement.query.LocalLeaders;
+import io.cyxcloud.placement.query.LocalBrokers;
 import io.cyxcloud.placement.query.ObservedRoute;
 import io.cyxcloud.placement.query.QueryListener;
 import io.cyxcloud.placement.query.QueryServer;
@@ -74,7 +74,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
     private final EventLog log;
     private final LiveStores stores;
     private final FoldSupervisor folds;
-    private final RestartBackoff backoff = new RestartBackoff("a placement stream thread");
+    private final RestartBackoff backoff = new RestartBackoff("a metadata stream thread");
     private final RestoreProgress restores = new RestoreProgress();
     private final StreamsOwners owners;
     private final ServedPartitions served =
@@ -95,7 +95,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
             QueryListener listener,
             CheckpointSource checkpoints,
             Supplier<Optional<String>> hold,
-            LocalLeaders leaders) {
+            LocalBrokers brokers) {
         this.endpoint = config.endpoint();
         this.log = log;
         FoldLimits limits = limits(config.rules(), log);
@@ -121,7 +121,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
             stores.close();
             throw e;
         }
-        endOffsets = new KafkaEndOffsets(kafka, leaders);
+        endOffsets = new KafkaEndOffsets(kafka, brokers);
         owners =
                 new StreamsOwners(
                         folds::group, served, config.endpoint(), endOffsets::timeSinceLastResponse);
@@ -186,8 +186,8 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
             QueryListener listener,
             CheckpointSource checkpoints,
             Supplier<Optional<String>> hold,
-            LocalLeaders leaders) {
-        return new PlacementService(config, kafka, log, listener, checkpoints, hold, leaders);
+            LocalBrokers brokers) {
+        return new PlacementService(config, kafka, log, listener, checkpoints, hold, brokers);
     }
 
     /**
@@ -235,7 +235,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
             return Optional.of("metadata cannot reach the brokers");
         }
         if (owned < partitions && folds.isPaused()) {
-            return Optional.of("metadata is paused until 'cyxcloud log reconcile' has finished");
+            return Optional.of("metadata is paused until 'cyxcloud recover' has finished");
         }
         return owned >= partitions
                 ? Optional.empty()

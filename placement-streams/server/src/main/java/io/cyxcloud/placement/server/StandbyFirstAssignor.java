@@ -13,8 +13,8 @@ import org.apache.kafka.streams.processor.internals.assignment.HighAvailabilityT
 import org.apache.kafka.streams.processor.internals.assignment.RackAwareTaskAssignor;
 
 /**
- * Moves no running task when an instance joins or leaves (D432). A task without an owner goes to
- * its most current copy. A later probing rebalance evens out the load, among open standbys.
+ * Moves no running task when an instance joins or leaves. A task without an owner goes to its most
+ * current copy. A later probing rebalance evens out the load, among open standbys.
  *
  * <p>Kafka Streams creates one instance per rebalance, on the group leader's stream thread.
  */

@@ -1,10 +1,10 @@
 package io.cyxcloud.placement.server;
 
-import io.cyxcloud.events.query.MetadataTable;
-import io.cyxcloud.events.query.OwnedPartition;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.api.query.MetadataTable;
+import io.cyxcloud.placement.api.query.OwnedPartition;
 import io.cyxcloud.placement.query.PartitionOwners;
 import io.cyxcloud.placement.topology.ServedPartitions;
 import java.time.Duration;

@@ -2,10 +2,13 @@ package io.cyxcloud.placement.store;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
@@ -147,6 +150,18 @@ public final class Rows {
                 }
             }
         }
+    }
+
+    /**
+     * Decodes the first rows from {@code from} (inclusive) to {@code end} (exclusive).
+     *
+     * @param countMax at least 1
+     */
+    public <T> List<T> list(
+            Bytes from, Bytes end, int countMax, BiFunction<Bytes, byte[], T> decode) {
+        List<T> found = new ArrayList<>();
+        scan(from, end, (key, row) -> found.add(decode.apply(key, row)) && found.size() < countMax);
+        return found;
     }
 
     /** Like {@link #scan}, but in descending key order. */

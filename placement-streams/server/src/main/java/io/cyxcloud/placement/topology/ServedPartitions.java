@@ -2,11 +2,11 @@ package io.cyxcloud.placement.topology;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.identity.IdentityReply;
-import io.cyxcloud.events.query.BucketReply;
-import io.cyxcloud.events.query.MetadataTable;
-import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.api.query.BucketReply;
+import io.cyxcloud.placement.api.query.MetadataTable;
+import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.bucket.BucketView;
 import io.cyxcloud.placement.chunk.ChunkStatus;
 import io.cyxcloud.placement.chunk.ChunkView;

@@ -14,23 +14,26 @@ import io.cyxcloud.events.bucket.LifecycleRule.AfterDays;
 import io.cyxcloud.events.bucket.LifecycleRule.ExpiredDeleteMarkers;
 import io.cyxcloud.events.bucket.LifecycleRule.OnDate;
 import io.cyxcloud.events.bucket.TransitionMinimum;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectLegalHold;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
-import io.cyxcloud.events.query.BucketReply.BucketDone;
-import io.cyxcloud.events.query.UploadsQuery;
-import io.cyxcloud.events.query.VersionsQuery;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.api.query.BucketReply.BucketDone;
+import io.cyxcloud.placement.api.query.UploadsQuery;
+import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.model.SimulatedPlacement;
 import io.cyxcloud.placement.object.LifecycleScan;
 import io.cyxcloud.placement.object.core.Given;
@@ -217,15 +220,9 @@ class LifecycleModelTest {
         int size = random.nextInt(10);
         ObjectVersion version =
                 new ObjectVersion(
-                        id,
-                        size,
-                        Given.etag(1),
-                        nowMs,
-                        "STANDARD",
-                        Map.of(),
-                        Map.of(),
-                        Map.of(),
-                        Given.inline(1, size));
+                        new ObjectIdentity(id, nowMs),
+                        ObjectContent.withoutParts(Given.etag(1), Map.of(), Given.inline(1, size)),
+                        ObjectAttributes.DEFAULT);
         execute(new CommitObject(command(), bucket.id, key, version, new Always()));
         boolean asNull = bucket.versioning != BucketVersioning.ENABLED;
         bucket.add(key, new Version(id, asNull, false, nowMs, size));

@@ -3,26 +3,26 @@ package io.cyxcloud.placement.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.query.ListedObject;
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataQuery.FindBucket;
-import io.cyxcloud.events.query.MetadataQuery.FindOwners;
-import io.cyxcloud.events.query.MetadataQuery.ListObjects;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.BucketResponse;
-import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
-import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
-import io.cyxcloud.events.query.MetadataResponse.ObjectPageResponse;
-import io.cyxcloud.events.query.MetadataResponse.OwnersResponse;
-import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
-import io.cyxcloud.events.query.ObjectPage;
-import io.cyxcloud.events.query.OwnedPartition;
 import io.cyxcloud.events.tls.TlsSnapshot;
 import io.cyxcloud.events.trace.TraceContext;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ListedObject;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBucket;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindOwners;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.BucketResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.InvalidQueryResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.NotOwnerResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ObjectPageResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.OwnersResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnavailableResponse;
+import io.cyxcloud.placement.api.query.ObjectPage;
+import io.cyxcloud.placement.api.query.OwnedPartition;
 import io.cyxcloud.placement.client.routing.HttpRoute;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.query.QueryServer;
@@ -77,7 +77,7 @@ class QueryOverTlsTest {
 
     @BeforeEach
     void start() throws Exception {
-        address = serve("placement");
+        address = serve("metadata");
     }
 
     @AfterEach
@@ -259,7 +259,7 @@ class QueryOverTlsTest {
     void rolesAreCheckedOnBothSides() throws Exception {
         assertThat(connect("stranger", address).query(new FindBucket("b"), WITHIN))
                 .isEqualTo(new NotOwnerResponse(0));
-        assertThat(connect("gateway", serve("node")).query(new FindBucket("b"), WITHIN))
+        assertThat(connect("gateway", serve("disk")).query(new FindBucket("b"), WITHIN))
                 .isEqualTo(new NotOwnerResponse(0));
         assertThat(queryCount).as("queries that reached the backend").hasValue(0);
     }
@@ -273,7 +273,7 @@ class QueryOverTlsTest {
     @Test
     void rejectsRevokedPeerOnExistingConnection(@TempDir Path own) throws Exception {
         TestAuthority authority = new TestAuthority(own);
-        TlsFiles serverTls = authority.issue("placement", "p1");
+        TlsFiles serverTls = authority.issue("metadata", "p1");
         TlsFiles revokedTls = authority.issue("gateway", "g1");
         QueryEndpoint at = free();
         open.add(new QueryServer(at, serverTls, new Backend(at)));
@@ -299,7 +299,7 @@ class QueryOverTlsTest {
     @Test
     void renewedCertificatesServeNewConnections(@TempDir Path own) throws Exception {
         TestAuthority authority = new TestAuthority(own);
-        TlsFiles serverTls = authority.issue("placement", "p1");
+        TlsFiles serverTls = authority.issue("metadata", "p1");
         TlsFiles clientTls = authority.issue("gateway", "g1");
         QueryEndpoint at = free();
         open.add(new QueryServer(at, serverTls, new Backend(at)));
@@ -308,7 +308,7 @@ class QueryOverTlsTest {
         warm(early);
         BigInteger first = serverSerial(at, clientTls);
 
-        authority.renew(serverTls, "placement", "p1");
+        authority.renew(serverTls, "metadata", "p1");
         authority.renew(clientTls, "gateway", "g1");
 
         await().atMost(Duration.ofSeconds(30))

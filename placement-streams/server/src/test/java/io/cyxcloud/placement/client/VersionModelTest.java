@@ -24,20 +24,6 @@ import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteCondition.IfAbsent;
 import io.cyxcloud.events.object.WriteCondition.IfEtag;
-import io.cyxcloud.events.query.BucketReply.BucketDone;
-import io.cyxcloud.events.query.BucketReply.BucketRejected;
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.query.ListedObject;
-import io.cyxcloud.events.query.ListedVersion;
-import io.cyxcloud.events.query.ObjectPage;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.query.StoredSize;
-import io.cyxcloud.events.query.VersionPage;
-import io.cyxcloud.events.query.VersionsQuery;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
@@ -49,6 +35,20 @@ import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
 import io.cyxcloud.placement.api.FoundVersion;
+import io.cyxcloud.placement.api.query.BucketReply.BucketDone;
+import io.cyxcloud.placement.api.query.BucketReply.BucketRejected;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ListedObject;
+import io.cyxcloud.placement.api.query.ListedVersion;
+import io.cyxcloud.placement.api.query.ObjectPage;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectWritten;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.query.VersionPage;
+import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.model.SimulatedPlacement;
 import io.cyxcloud.placement.object.core.Given;
@@ -286,7 +286,9 @@ class VersionModelTest {
         long content = next++;
         ObjectVersion version = version(content);
         if (bucket.lock && random.nextInt(4) == 0) {
-            version = version.withRetention(retention()).withLegalHold(random.nextInt(5) == 0);
+            version =
+                    version.withAttributes(old -> old.withRetention(retention()))
+                            .withAttributes(old -> old.withLegalHold(random.nextInt(5) == 0));
         }
         CommitObject commit = new CommitObject(command(), bucket.id, key, version, condition);
         ObjectReply reply = metadata.execute(commit);
@@ -302,10 +304,10 @@ class VersionModelTest {
         }
         Version created = new Version(version.id(), bucket.writesNull(), false, version.etag());
         created.retention =
-                version.retention() != null || bucket.defaultRetention == null
-                        ? version.retention()
+                version.attributes().retention() != null || bucket.defaultRetention == null
+                        ? version.attributes().retention()
                         : bucket.defaultRetention.startingAt(version.modifiedMs());
-        created.hold = version.legalHold();
+        created.hold = version.attributes().legalHold();
         written(bucket, key, created, reply);
         assertThat(metadata.execute(commit)).as("a retry, %s", seedHint()).isEqualTo(reply);
     }
@@ -553,9 +555,11 @@ class VersionModelTest {
             ObjectVersion version = requireNonNull(found.row()).version();
             assertThat(version.id()).as(seedHint()).isEqualTo(expected.id);
             assertThat(version.etag()).as(seedHint()).isEqualTo(expected.etag);
-            assertThat(version.tags()).as(seedHint()).isEqualTo(expected.tags);
-            assertThat(version.retention()).as(seedHint()).isEqualTo(expected.retention);
-            assertThat(version.legalHold()).as(seedHint()).isEqualTo(expected.hold);
+            assertThat(version.attributes().tags()).as(seedHint()).isEqualTo(expected.tags);
+            assertThat(version.attributes().retention())
+                    .as(seedHint())
+                    .isEqualTo(expected.retention);
+            assertThat(version.attributes().legalHold()).as(seedHint()).isEqualTo(expected.hold);
             if (version.body() instanceof Inline inline) {
                 assertThat(inline.ciphertext())
                         .as(seedHint())
@@ -674,16 +678,7 @@ class VersionModelTest {
                 content % 2 == 0
                         ? streamed
                         : streamed.withBody(Given.inline(content, streamed.sizeBytes()));
-        return new ObjectVersion(
-                version.id(),
-                version.sizeBytes(),
-                version.etag(),
-                nowMs,
-                version.storageClass(),
-                Map.of(),
-                Map.of(),
-                Map.of(),
-                version.body());
+        return version.withModifiedMs(nowMs);
     }
 
     private static Bytes ciphertextOf(String etag) {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
-import io.cyxcloud.events.state.ClockRow;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.model.SimulatedPlacement;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.row.ClockRow;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

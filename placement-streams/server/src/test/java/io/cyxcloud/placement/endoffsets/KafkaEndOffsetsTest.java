@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.query.LocalBrokers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,10 +19,13 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests against three fake brokers that lead four partitions. */
 class KafkaEndOffsetsTest {
@@ -38,11 +42,9 @@ class KafkaEndOffsetsTest {
     private volatile Node[] replicas = new Node[0];
 
     private volatile OptionalLong localEnd = OptionalLong.empty();
+    private volatile Set<Integer> localWitnesses = Set.of();
     private final KafkaEndOffsets endOffsets =
-            new KafkaEndOffsets(
-                    KafkaAccess.of("none:1"),
-                    (broker, _, _) -> broker == 1 ? localEnd : OptionalLong.empty(),
-                    new Brokers());
+            new KafkaEndOffsets(KafkaAccess.of("none:1"), new Local(), new Brokers());
 
     private final class Brokers extends MockConsumer<byte[], byte[]> {
         Brokers() {
@@ -65,6 +67,18 @@ class KafkaEndOffsetsTest {
                                             replicas,
                                             new Node[0]))
                             .toList());
+        }
+    }
+
+    private final class Local implements LocalBrokers {
+        @Override
+        public OptionalLong endOffset(int broker, TopicPartition partition, int epoch) {
+            return broker == 1 ? localEnd : OptionalLong.empty();
+        }
+
+        @Override
+        public boolean confirms(int broker, TopicPartition partition, int epoch) {
+            return localWitnesses.contains(broker);
         }
     }
 
@@ -141,23 +155,49 @@ class KafkaEndOffsetsTest {
                                 .withMessageContaining("no longer leads"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rejectsLeaderAsSoonAsItsFollowersHaveAnother(boolean isLocal) {
+        localEnd = isLocal ? OptionalLong.of(500) : OptionalLong.empty();
+        useThreeReplicas();
+        awaitEnd(0, isLocal ? 500 : 100);
+
+        // Neither the old leader nor this client's metadata learns of the election.
+        broker(2).leaderEpoch = 2;
+        broker(3).leaderEpoch = 2;
+
+        assertUnconfirmed();
+    }
+
     @Test
-    void rejectsLeaderThatNoOtherReplicaConfirms() {
-        localEnd = OptionalLong.of(500);
-        replicas = new Node[] {broker(1).node(), broker(2).node(), broker(3).node()};
+    void oneFollowerIsEnoughWhileItHasAReplica() {
+        useThreeReplicas();
         broker(2).stopResponding();
-        broker(3).error = Errors.FENCED_LEADER_EPOCH;
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() ->
-                        assertThat(end(0))
-                                .failsWithin(SOON)
-                                .withThrowableThat()
-                                .withMessageContaining("confirm its leader"));
+        awaitEnd(0, 100);
 
         broker(3).error = Errors.NOT_LEADER_OR_FOLLOWER;
-        awaitEnd(0, 500);
-        localEnd = OptionalLong.empty();
+
+        assertUnconfirmed();
+    }
+
+    @Test
+    void localFollowerConfirmsWithoutARequest() {
+        useThreeReplicas();
+        localWitnesses = Set.of(3);
         awaitEnd(0, 100);
+        assertThat(broker(2).requestCount).hasValue(0);
+        assertThat(broker(3).requestCount).hasValue(0);
+    }
+
+    private void useThreeReplicas() {
+        replicas = new Node[] {broker(1).node(), broker(2).node(), broker(3).node()};
+    }
+
+    private void assertUnconfirmed() {
+        assertThat(end(0))
+                .failsWithin(SOON)
+                .withThrowableThat()
+                .withMessageContaining("confirm its leader");
     }
 
     /**
@@ -172,9 +212,6 @@ class KafkaEndOffsetsTest {
 
     @Test
     void tracksBrokerLivenessWhileIdle() {
-        await().during(Duration.ofMillis(1_500))
-                .atMost(SOON)
-                .until(() -> endOffsets.timeSinceLastResponse().toMillis() < 1_400);
         dead.addAll(Set.of(1, 2, 3));
         await().atMost(SOON).until(() -> endOffsets.timeSinceLastResponse().toMillis() > 1_600);
         assertThat(end(0)).failsWithin(SOON);

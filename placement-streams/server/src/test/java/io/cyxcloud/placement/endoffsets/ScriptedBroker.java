@@ -74,6 +74,15 @@ final class ScriptedBroker implements AutoCloseable {
         }
     }
 
+    private Errors errorFor(int requestedEpoch) {
+        if (error != Errors.NONE || requestedEpoch < 0 || requestedEpoch == leaderEpoch) {
+            return error;
+        }
+        return requestedEpoch > leaderEpoch
+                ? Errors.UNKNOWN_LEADER_EPOCH
+                : Errors.FENCED_LEADER_EPOCH;
+    }
+
     private byte[] respond(ByteBuffer request) {
         RequestHeader header = RequestHeader.parse(request);
         var response = new ListOffsetsResponseData();
@@ -87,7 +96,8 @@ final class ScriptedBroker implements AutoCloseable {
                         .add(
                                 new ListOffsetsPartitionResponse()
                                         .setPartitionIndex(requested.partitionIndex())
-                                        .setErrorCode(error.code())
+                                        .setErrorCode(
+                                                errorFor(requested.currentLeaderEpoch()).code())
                                         .setLeaderEpoch(leaderEpoch)
                                         .setOffset(end + requested.partitionIndex()));
             }

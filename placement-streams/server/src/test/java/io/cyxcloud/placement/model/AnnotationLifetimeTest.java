@@ -3,36 +3,55 @@ package io.cyxcloud.placement.model;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.bucket.BucketRules;
+import io.cyxcloud.events.bucket.BucketVersioning;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.Annotation;
 import io.cyxcloud.events.object.Encryption.KmsEncryption;
+import io.cyxcloud.events.object.Grant;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
+import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.PutAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
+import io.cyxcloud.events.object.ObjectCommand.SetObjectAcl;
+import io.cyxcloud.events.object.ObjectCommand.SetObjectLegalHold;
+import io.cyxcloud.events.object.ObjectCommand.SetObjectRetention;
 import io.cyxcloud.events.object.ObjectCommand.UpdateEncryption;
 import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
+import io.cyxcloud.events.object.ObjectIdentity;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.Permission;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteMethod;
-import io.cyxcloud.events.query.CompactionReason;
-import io.cyxcloud.events.query.KeyUse;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.query.StoredSize;
-import io.cyxcloud.events.query.StoredVersion;
-import io.cyxcloud.events.state.AnnotationRow;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.LockMode;
+import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.api.query.CompactionReason;
+import io.cyxcloud.placement.api.query.KeyUse;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.query.StoredVersion;
+import io.cyxcloud.placement.api.row.AnnotationRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.restore.Point;
+import io.cyxcloud.placement.restore.RestoreStep;
+import io.cyxcloud.placement.restore.RestoreStep.Outcome;
+import io.cyxcloud.placement.restore.TestRestore;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +61,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The texts of annotations are packed, rewrapped, collected and erased like object data. */
 final class AnnotationLifetimeTest {
@@ -49,6 +70,7 @@ final class AnnotationLifetimeTest {
     private static final long WINDOW_MINUTES = PackFixture.HORIZON_MS / PackFixture.MINUTE_MS;
 
     private final PackFixture at;
+    private boolean mayAnnotate = true;
 
     AnnotationLifetimeTest(@TempDir Path directory) {
         at = new PackFixture(directory);
@@ -57,7 +79,7 @@ final class AnnotationLifetimeTest {
 
     @Test
     void inlineTextsLeaveTheLogAndFollowCompaction() {
-        ObjectRow version = at.current("k");
+        ObjectVersion version = at.current("k").version();
         Inline text = at.inline();
         annotate("a", text);
         annotate("b", at.inline());
@@ -78,7 +100,7 @@ final class AnnotationLifetimeTest {
 
         assertThat(at.deleted).containsExactly(first);
         assertThat(body("a").dataKeys()).isEqualTo(text.dataKeys());
-        assertThat(at.current("k")).isEqualTo(version);
+        assertThat(at.current("k").version()).isEqualTo(version);
     }
 
     @Test
@@ -134,6 +156,7 @@ final class AnnotationLifetimeTest {
     void rotationAndEncryptionUpdatesCoverEveryText() {
         annotate("inline", at.inline());
         annotate("packed", packed());
+        at.advance(WINDOW_MINUTES + 60); // History rows keep the old key.
         List<KeyUse> uses = uses();
         List<WrappedKey> keys = uses.stream().flatMap(use -> use.keys().stream()).toList();
         assertThat(keys).hasSize(3);
@@ -184,6 +207,160 @@ final class AnnotationLifetimeTest {
         assertThat(List.of(put("a", text), at.metadata.execute(commit)))
                 .extracting(reply -> ((ObjectRejected) reply).reason())
                 .containsOnly(Rejection.LEASE_EXPIRED);
+    }
+
+    @Test
+    void aRestoreBringsBackTheTextsOfItsTimeAndKeepsThem() {
+        Inline inline = at.inline();
+        annotate("inline", inline);
+        StreamId streamed = annotate("streamed", at.streamed());
+        StreamId pack = annotate("packed", packed());
+        annotate("deleted earlier", at.inline());
+        delete("deleted earlier");
+        long thenMs = at.nowMs;
+        StreamId later = annotate("streamed", at.streamed());
+        annotate("added", at.inline());
+        at.delete("k");
+        at.advance(60);
+
+        assertThat(restore(thenMs, () -> at.compact(List.of(pack)))).containsExactly(Outcome.MADE);
+        assertThat(restore(thenMs, () -> {})).isEmpty();
+        at.advance(3 * WINDOW_MINUTES);
+
+        assertThat(rows(null)).hasSize(3);
+        assertThat(body("inline")).isEqualTo(inline);
+        assertThat(location("streamed")).isEqualTo(streamed);
+        List<StreamId> restored = List.of(streamed, location("packed"));
+        assertThat(at.deleted).contains(pack, later).doesNotContainAnyElementsOf(restored);
+        at.delete("k");
+        at.advance(2 * WINDOW_MINUTES);
+        assertThat(at.deleted).containsAll(restored);
+    }
+
+    @Test
+    void aRestoreUndoesADeletionAndEachTextKeepsTheKeyThatWrapsIt() {
+        annotate("deleted", at.inline());
+        annotate("rewrapped", packed());
+        long thenMs = at.nowMs;
+        delete("deleted");
+        assertThat(update(uses().stream().flatMap(use -> use.keys().stream()).toList()))
+                .isInstanceOf(ObjectAccepted.class);
+
+        assertThat(restore(thenMs, () -> {})).containsExactly(Outcome.MADE);
+
+        assertThat(rows("deleted").getFirst().encryption()).isNull();
+        assertThat(rows("rewrapped").getFirst().encryption()).isEqualTo(NAMED);
+        assertThat(body("rewrapped").dataKeys())
+                .extracting(WrappedKey::kekId)
+                .containsExactly("named");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRestoreOfAnnotationsKeepsTheCurrentGrantsAndLocks(boolean fromSnapshot) {
+        at.broadcast(() ->
+                new ApplyBucketRules(
+                        at.command(),
+                        at.bucket,
+                        new BucketRules(1, BucketVersioning.ENABLED, true, null)));
+        grant("revoked");
+        Point then =
+                fromSnapshot
+                        ? Point.of(new Clones(at.metadata).snapshot(at.bucket, "s"))
+                        : Point.at(at.nowMs);
+        grant("reader");
+        var retention = new Retention(LockMode.COMPLIANCE, 2 * at.nowMs);
+        at.metadata.execute(
+                new SetObjectRetention(
+                        at.command(), at.bucket, "k", null, retention, false, at.nowMs));
+        at.metadata.execute(
+                new SetObjectLegalHold(at.command(), at.bucket, "k", null, true, at.nowMs));
+        ObjectAttributes locked = at.current("k").version().attributes();
+        assertThat(locked.retention()).isEqualTo(retention);
+        assertThat(locked.legalHold()).isTrue();
+
+        for (int round = 0; round < 2; round++) {
+            annotate("added", at.inline());
+            TestRestore.run(at.restore(then, () -> {}));
+            assertThat(rows(null)).isEmpty();
+            assertThat(at.current("k").version().attributes()).isEqualTo(locked);
+        }
+
+        // Another upload with the same ETag must not pass its grants to the past object.
+        ObjectVersion other =
+                at.current("k")
+                        .version()
+                        .withIdentity(
+                                new ObjectIdentity(new VersionId(at.command().value()), at.nowMs))
+                        .withBody(at.streamed());
+        at.metadata.execute(new CommitObject(at.command(), at.bucket, "k", other, new Always()));
+        annotate("added", at.inline());
+        TestRestore.run(at.restore(then, () -> {}));
+        assertThat(at.current("k").version().attributes())
+                .isEqualTo(
+                        locked.withAcl(Acl.ofOwner("o")).withRetention(null).withLegalHold(false));
+    }
+
+    private void grant(String reader) {
+        var acl = new Acl("o", List.of(new Grant(reader, Permission.READ)));
+        at.metadata.execute(
+                new SetObjectAcl(
+                        at.command(), at.bucket, "k", null, at.current("k").id(), acl, at.nowMs));
+    }
+
+    @Test
+    void aRestoreFailsIfATextLeavesTheHistoryBeforeItsCommit() {
+        at.put("k", at.inline(), 0);
+        annotate("a", at.inline());
+        long thenMs = at.nowMs;
+        at.delete("k");
+
+        assertThat(restore(thenMs, () -> at.advance(WINDOW_MINUTES + 60)))
+                .containsExactly(Outcome.IMPOSSIBLE);
+        assertThat(at.metadata.object(at.bucket, "k")).isEmpty();
+    }
+
+    @Test
+    void erasingAnotherVersionRemovesPastAnnotationsButSparesRestoredOnes() {
+        StreamId streamed = annotate("streamed", at.streamed());
+        StreamId pack = annotate("packed", packed());
+        ObjectRow original = at.current("k");
+        long thenMs = at.nowMs;
+        at.put("k", at.streamed(), 0);
+        var other = new ExactVersion(0, at.current("k").id());
+        assertThat(restore(thenMs, () -> {})).containsExactly(Outcome.MADE);
+
+        assertThat(
+                        at.metadata.execute(
+                                new EraseObject(
+                                        at.command(), at.bucket, "k", other, "test", false)))
+                .isInstanceOf(ObjectAccepted.class);
+
+        assertThat(at.metadata.annotationsAsOf(at.bucket, "k", original, thenMs))
+                .hasValue(List.of());
+        at.advance(2 * WINDOW_MINUTES);
+        assertThat(at.deleted).doesNotContain(streamed, pack);
+    }
+
+    @Test
+    void aRestoreSkipsAnAnnotatedObjectWithoutThePermission() {
+        annotate("a", at.inline());
+        long thenMs = at.nowMs;
+        at.delete("k");
+        mayAnnotate = false;
+
+        assertThat(restore(thenMs, () -> {})).containsExactly(Outcome.IMPOSSIBLE);
+    }
+
+    private List<Outcome> restore(long timeMs, Runnable race) {
+        return TestRestore.run(
+                        at.restore(Point.at(timeMs), race),
+                        "",
+                        (_, _, annotations, _) -> mayAnnotate || annotations.isEmpty(),
+                        false)
+                .stream()
+                .map(RestoreStep::outcome)
+                .toList();
     }
 
     private Packed packed() {

@@ -15,22 +15,21 @@ import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectCommand.UpdateEncryption;
 import io.cyxcloud.events.object.WriteCondition.Always;
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.query.StoredSize;
-import io.cyxcloud.events.query.VersionsQuery;
-import io.cyxcloud.events.state.BucketRow;
-import io.cyxcloud.events.state.BucketState;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CloneStep;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.api.NoSuchBucketException;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.query.VersionsQuery;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.placement.object.core.CloneDecider;
-import io.cyxcloud.placement.restore.PointInTimeRestore;
+import io.cyxcloud.placement.restore.Point;
+import io.cyxcloud.placement.restore.TestRestore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -204,7 +203,7 @@ final class CloneLifetimeTest {
                                         new EraseObject(
                                                 at.command(), at.bucket, "k", name, "test", false))
                                 .toString())
-                .contains("erase all versions");
+                .contains("purge all versions");
     }
 
     @Test
@@ -222,30 +221,9 @@ final class CloneLifetimeTest {
                         new Encryption.KmsEncryption("other", "", false),
                         row.version().body().dataKeys(),
                         at.nowMs));
-        assertThat(at.current("k").version().encryption()).isNotNull();
-        new PointInTimeRestore(
-                        at.metadata,
-                        new BucketRow(
-                                "b",
-                                at.bucket,
-                                "",
-                                "",
-                                0,
-                                new BucketState.BucketActive(),
-                                at.command()),
-                        "",
-                        id,
-                        UUID::randomUUID)
-                .run(
-                        false,
-                        new PointInTimeRestore.Progress() {
-                            @Override
-                            public void step(PointInTimeRestore.Step step) {}
-
-                            @Override
-                            public void keysScanned(long keyCount) {}
-                        });
-        assertThat(at.current("k").version().encryption()).isNull();
+        assertThat(at.current("k").version().attributes().encryption()).isNotNull();
+        TestRestore.run(at.restore(Point.of(id), () -> {}));
+        assertThat(at.current("k").version().attributes().encryption()).isNull();
     }
 
     @Test

@@ -20,16 +20,6 @@ import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.WriteCondition.Always;
-import io.cyxcloud.events.query.CompactionReason;
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.query.ListedVersion;
-import io.cyxcloud.events.query.ObjectPage;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
-import io.cyxcloud.events.query.StoredSize;
-import io.cyxcloud.events.query.VersionPage;
-import io.cyxcloud.events.query.VersionsQuery;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.DeletionId;
@@ -38,6 +28,16 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamSlice;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.api.query.CompactionReason;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ListedVersion;
+import io.cyxcloud.placement.api.query.ObjectPage;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectWritten;
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.query.VersionPage;
+import io.cyxcloud.placement.api.query.VersionsQuery;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.testkit.Seeds;
@@ -390,7 +390,7 @@ final class CloneModelTest {
         return new Content(
                 PackFixture.dataKey(row),
                 row.version().sizeBytes(),
-                row.version().tags(),
+                row.version().attributes().tags(),
                 note.map(body -> body.dataKeys().getFirst()).orElse(null));
     }
 

@@ -129,6 +129,6 @@ class DrainTopologyTest {
                         AdminCommandDecided.class,
                         AdminCommandDecided.class);
         assertThat(((AdminCommandDecided) events.get(2)).rejection()).isEmpty();
-        assertThat(((AdminCommandDecided) events.get(3)).rejection()).contains("no node n9");
+        assertThat(((AdminCommandDecided) events.get(3)).rejection()).contains("no disk n9");
     }
 }

@@ -182,7 +182,8 @@ final class HistoryTrimTest {
                         version,
                         new Always(),
                         WriteMethod.PUT,
-                        asOfMs),
+                        asOfMs,
+                        List.of()),
                 ++nowMs);
     }
 

@@ -5,6 +5,7 @@ import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.node.NodeCommand.DeleteShards;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
@@ -16,20 +17,13 @@ import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.object.ObjectContent;
 import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.PackShape;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteMethod;
-import io.cyxcloud.events.query.CompactionReason;
-import io.cyxcloud.events.query.MetadataQuery.FindRemnants;
-import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
-import io.cyxcloud.events.query.MetadataResponse.RemnantsResponse;
-import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.RemnantKind;
-import io.cyxcloud.events.query.StoredVersion;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
@@ -43,6 +37,17 @@ import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.CompactionReason;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
+import io.cyxcloud.placement.api.query.MetadataResponse.PacksResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.RemnantsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.RemnantKind;
+import io.cyxcloud.placement.api.query.StoredVersion;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.BucketState.BucketActive;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.client.ErasureClient;
 import io.cyxcloud.placement.client.RoutedMetadata;
@@ -50,6 +55,9 @@ import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.query.EndOffsetSource;
 import io.cyxcloud.placement.query.QueryService;
+import io.cyxcloud.placement.restore.Point;
+import io.cyxcloud.placement.restore.PointInTimeRestore;
+import io.cyxcloud.placement.restore.TestRestore;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.store.Rows;
@@ -62,6 +70,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -198,15 +207,9 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     ObjectReply put(BucketId into, String key, ObjectBody body, long restoredFromMs) {
         var version =
                 new ObjectVersion(
-                        new VersionId(Given.id(++idCount)),
-                        body.lengthBytes(),
-                        "e" + idCount,
-                        nowMs,
-                        "COMPACT",
-                        Map.of(),
-                        Map.of(),
-                        Map.of(),
-                        body);
+                        new ObjectIdentity(new VersionId(Given.id(++idCount)), nowMs),
+                        ObjectContent.withoutParts("e" + idCount, Map.of(), body),
+                        ObjectAttributes.DEFAULT.withStorageClass("COMPACT"));
         return metadata.execute(
                 new CommitObject(
                         command(),
@@ -215,11 +218,25 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                         version,
                         new Always(),
                         WriteMethod.PUT,
-                        restoredFromMs));
+                        restoredFromMs,
+                        List.of()));
     }
 
     void delete(String key) {
         metadata.execute(new DeleteObject(command(), bucket, key, new Always(), nowMs));
+    }
+
+    /** Starts a restore. The race runs between the lookups of a key and its command. */
+    PointInTimeRestore restore(Point to, Runnable race) {
+        var row = new BucketRow("b", bucket, "o", "", 0, new BucketActive(), command());
+        return TestRestore.start(
+                metadata,
+                row,
+                to,
+                () -> {
+                    race.run();
+                    return UUID.randomUUID();
+                });
     }
 
     void erase(String key) {

@@ -1,8 +1,8 @@
 package io.cyxcloud.placement.model;
 
-import static io.cyxcloud.events.query.CompactionReason.GARBAGE;
-import static io.cyxcloud.events.query.CompactionReason.PURGE;
-import static io.cyxcloud.events.query.CompactionReason.SMALL;
+import static io.cyxcloud.placement.api.query.CompactionReason.GARBAGE;
+import static io.cyxcloud.placement.api.query.CompactionReason.PURGE;
+import static io.cyxcloud.placement.api.query.CompactionReason.SMALL;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,13 +15,13 @@ import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.query.StoredVersion;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.query.StoredVersion;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.object.core.Given;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,7 +61,10 @@ final class PackLifetimeTest {
         assertThat(before.version().body()).isEqualTo(body);
         assertThat(at.current("old")).isEqualTo(before.withBody(packed));
         assertThat(asOf("old", thenMs).version())
-                .isEqualTo(before.version().withBody(packed).withTags(Map.of()));
+                .isEqualTo(
+                        before.version()
+                                .withBody(packed)
+                                .withAttributes(old -> old.withTags(Map.of())));
         assertThat(at.metadata.size(List.of(at.bucket))).isEqualTo(size);
         assertThat(at.inlineVersions(Long.MAX_VALUE))
                 .extracting(StoredVersion::key)

@@ -8,21 +8,19 @@ import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.bucket.LifecycleFilter;
 import io.cyxcloud.events.bucket.LifecycleRule;
 import io.cyxcloud.events.bucket.TransitionMinimum;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.RecordReplication;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.ReplicaOrigin;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.object.WriteCondition.Always;
-import io.cyxcloud.events.query.ListedVersion;
-import io.cyxcloud.events.query.MetadataQuery.FindUnreplicated;
-import io.cyxcloud.events.query.Unreplicated;
-import io.cyxcloud.events.query.VersionsQuery;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.ReplicationStatus;
@@ -30,6 +28,11 @@ import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.placement.api.query.ListedVersion;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
+import io.cyxcloud.placement.api.query.Unreplicated;
+import io.cyxcloud.placement.api.query.VersionsQuery;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.testkit.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -129,15 +132,10 @@ final class ReplicationQueueTest {
                                     at.bucket,
                                     "k",
                                     new ObjectVersion(
-                                            new VersionId(at.command().value()),
-                                            PackFixture.ENTRY_BYTES,
-                                            "e",
-                                            1,
-                                            "COMPACT",
-                                            Map.of(),
-                                            Map.of(),
-                                            Map.of(),
-                                            at.inline()),
+                                            new ObjectIdentity(
+                                                    new VersionId(at.command().value()), 1),
+                                            ObjectContent.withoutParts("e", Map.of(), at.inline()),
+                                            ObjectAttributes.DEFAULT.withStorageClass("COMPACT")),
                                     condition));
         }
         assertThat(

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.object.Encryption.KmsEncryption;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
@@ -16,19 +17,21 @@ import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectCommand.UpdateEncryption;
 import io.cyxcloud.events.object.ObjectTemplate;
 import io.cyxcloud.events.object.UploadPart;
-import io.cyxcloud.events.query.KeyUse;
-import io.cyxcloud.events.query.KeyUseKind;
-import io.cyxcloud.events.query.MetadataResponse.KeyUsesResponse;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.ReplicationState;
+import io.cyxcloud.events.value.ReplicationStatus;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.api.query.KeyUse;
+import io.cyxcloud.placement.api.query.KeyUseKind;
+import io.cyxcloud.placement.api.query.MetadataResponse.KeyUsesResponse;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +87,9 @@ final class RewrapTest {
         at.delete("inline");
         at.delete("streamed");
         var upload = new UploadId(new UUID(0, 1));
-        var template = new ObjectTemplate("COMPACT", Map.of(), Map.of(), null);
+        var template =
+                new ObjectTemplate(
+                        ObjectAttributes.DEFAULT.withStorageClass("COMPACT"), null, null);
         at.metadata.execute(
                 new StartUpload(at.command(), at.bucket, "part", upload, template, at.nowMs));
         var part = new UploadPart(1, "0".repeat(32), at.nowMs, Map.of(), stream());
@@ -164,7 +169,7 @@ final class RewrapTest {
         assertThat(at.metadata.findAsOf(at.bucket, "key", thenMs).row())
                 .isNotNull()
                 .satisfies(past -> {
-                    assertThat(past.version().encryption()).isEqualTo(NAMED);
+                    assertThat(past.version().attributes().encryption()).isEqualTo(NAMED);
                     assertThat(past.version().body().dataKeys()).isEqualTo(keys);
                 });
     }
@@ -180,8 +185,12 @@ final class RewrapTest {
         assertThat(updateEncryption("key", keys)).isInstanceOf(ObjectAccepted.class);
         assertThat(at.current("key"))
                 .isEqualTo(
-                        before.withVersion(before.version().withEncryption(NAMED))
-                                .withBody(before.version().body().withRewrapped(keys)));
+                        before.withVersion(
+                                        before.version()
+                                                .withAttributes(old -> old.withEncryption(NAMED)))
+                                .withBody(before.version().body().withRewrapped(keys))
+                                .withReplication(
+                                        ReplicationState.NONE.with(ReplicationStatus.EXCLUDED, 1)));
     }
 
     private ObjectReply updateEncryption(String key, List<WrappedKey> keys) {

@@ -2,7 +2,10 @@ package io.cyxcloud.placement.model;
 
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
@@ -50,14 +53,8 @@ public final class StreamWrites {
 
     static ObjectVersion version(UUID id, StreamManifest stream, long nowMs) {
         return new ObjectVersion(
-                new VersionId(id),
-                stream.contentBytes(),
-                "e",
-                nowMs,
-                "COMPACT",
-                Map.of(),
-                Map.of(),
-                Map.of(),
-                new Streamed(List.of(stream)));
+                new ObjectIdentity(new VersionId(id), nowMs),
+                ObjectContent.withoutParts("e", Map.of(), new Streamed(List.of(stream))),
+                ObjectAttributes.DEFAULT.withStorageClass("COMPACT"));
     }
 }

@@ -20,15 +20,15 @@ import io.cyxcloud.events.object.ObjectCommand.PutAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.StoredVersion;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.StreamSlice;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.StoredVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +74,10 @@ class TransitionTest {
             assertThat(at.metadata.relocate(List.of(rename, rename)))
                     .allMatch(ObjectAccepted.class::isInstance);
             assertThat(at.current(one.key()).version())
-                    .isEqualTo(one.row().version().withStorageClass("GLACIER"));
+                    .isEqualTo(
+                            one.row()
+                                    .version()
+                                    .withAttributes(old -> old.withStorageClass("GLACIER")));
         }
         assertThat(at.events).noneMatch(DataRelocated.class::isInstance);
         assertThat(due()).isEmpty();
@@ -94,7 +97,7 @@ class TransitionTest {
         assertThat(at.metadata.execute(move(due().getFirst(), copy)))
                 .isInstanceOf(ObjectAccepted.class);
         assertThat(at.current("k").version().body()).isEqualTo(copy);
-        assertThat(at.current("k").version().storageClass()).isEqualTo("GLACIER");
+        assertThat(at.current("k").version().attributes().storageClass()).isEqualTo("GLACIER");
         at.advance(120);
         assertThat(at.sweep()).as("the history keeps the old stream").hasSize(1);
         at.advance(240);
@@ -128,7 +131,7 @@ class TransitionTest {
                 .isInstanceOf(ObjectAccepted.class);
         at.advance(600);
         assertThat(at.sweep()).isEmpty();
-        assertThat(at.current("source").version().storageClass()).isEqualTo("COMPACT");
+        assertThat(at.current("source").version().attributes().storageClass()).isEqualTo("COMPACT");
 
         at.erase("copy");
         at.backUp();
@@ -165,7 +168,7 @@ class TransitionTest {
         rules(BucketVersioning.UNVERSIONED, CURRENT);
         at.put("k", at.streamed(), 0);
         assertRejected(move(found, at.streamed()));
-        assertThat(at.current("k").version().storageClass()).isEqualTo("COMPACT");
+        assertThat(at.current("k").version().attributes().storageClass()).isEqualTo("COMPACT");
     }
 
     @Test

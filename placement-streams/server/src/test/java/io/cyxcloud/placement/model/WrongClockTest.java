@@ -26,21 +26,21 @@ import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
-import io.cyxcloud.events.state.ClockRow;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.LockMode;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectWritten;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.object.ObjectView;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.row.ClockRow;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.runtime.PartitionHistory;
@@ -150,7 +150,7 @@ class WrongClockTest {
         log.append(commit(T0 - YEAR, T0 + DAY), T0);
         task.drain();
         assertThat(current().version().modifiedMs()).isEqualTo(T0);
-        assertThat(requireNonNull(current().version().retention()).untilMs())
+        assertThat(requireNonNull(current().version().attributes().retention()).untilMs())
                 .isEqualTo(T0 + 30 * DAY);
     }
 

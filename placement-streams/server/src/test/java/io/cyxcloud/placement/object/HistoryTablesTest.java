@@ -8,7 +8,7 @@ import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.WriteCondition.Always;
-import io.cyxcloud.events.query.ListQuery;
+import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.model.MapStore;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.object.core.ObjectDecider;

@@ -2,21 +2,21 @@ package io.cyxcloud.placement.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataQuery.FindBucket;
-import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
-import io.cyxcloud.events.query.MetadataQuery.FindOwners;
-import io.cyxcloud.events.query.MetadataQuery.FindUsers;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.BucketResponse;
-import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
-import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
-import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
-import io.cyxcloud.events.query.MetadataResponse.OwnersResponse;
-import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
-import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.placement.api.MetadataRoute;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBucket;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindHeldShards;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindOwners;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindUsers;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.BucketResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.InvalidQueryResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.NotOwnerResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.OwnersResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnavailableResponse;
+import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.protocol.QueryPeer;
 import io.cyxcloud.placement.protocol.QueryProtocol;
 import io.cyxcloud.placement.protocol.WakeupBatch;
@@ -109,7 +109,7 @@ class QueryExecutorTest {
 
     @Test
     void aNodeMayQueryOnlyItsOwnShards() {
-        QueryPeer node = new QueryPeer("node", "n1");
+        QueryPeer node = new QueryPeer("disk", "n1");
         assertThat(submit(node, new FindHeldShards(0, new NodeId("n1"), null, 1), LONG).join())
                 .isEqualTo(new NotOwnerResponse(0));
         assertThat(submit(node, new FindOwners(MetadataTable.CHUNKS), LONG).join())

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectEvent;
-import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.model.MapStore;
 import io.cyxcloud.placement.model.RandomCommands;
 import io.cyxcloud.placement.object.CommandTimestamp;

@@ -14,33 +14,30 @@ import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
-import io.cyxcloud.events.query.BucketReply.BucketDone;
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.query.ListedObject;
-import io.cyxcloud.events.query.ObjectPage;
-import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.api.OutOfHistoryException;
 import io.cyxcloud.placement.api.RetainedHistory;
+import io.cyxcloud.placement.api.query.BucketReply.BucketDone;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ListedObject;
+import io.cyxcloud.placement.api.query.ObjectPage;
+import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.client.RoutedMetadata;
 import io.cyxcloud.placement.model.SimulatedPlacement;
 import io.cyxcloud.placement.object.core.Given;
-import io.cyxcloud.placement.restore.PointInTimeRestore.Outcome;
-import io.cyxcloud.placement.restore.PointInTimeRestore.Progress;
-import io.cyxcloud.placement.restore.PointInTimeRestore.Step;
-import io.cyxcloud.placement.restore.core.RestoredVersions;
+import io.cyxcloud.placement.restore.RestoreStep.Outcome;
 import io.cyxcloud.testkit.Seeds;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that a point-in-time restore reproduces the earlier state after arbitrary changes. */
@@ -53,25 +50,6 @@ class PointInTimeRestoreTest {
             new RoutedMetadata(placement.queries(), placement, Duration.ofSeconds(10));
     private long number = 10;
     private boolean recreated;
-
-    private static final class RecordedProgress implements Progress {
-        final List<Step> steps = new ArrayList<>();
-        long keys;
-
-        @Override
-        public void step(Step step) {
-            steps.add(step);
-        }
-
-        @Override
-        public void keysScanned(long keyCount) {
-            keys = keyCount;
-        }
-
-        long count(Outcome outcome) {
-            return steps.stream().filter(step -> step.outcome() == outcome).count();
-        }
-    }
 
     private BucketRow bucket() {
         var _ =
@@ -99,14 +77,15 @@ class PointInTimeRestoreTest {
             long restoreMs = placement.nowMs();
             write(random.nextInt(80));
             Map<String, String> before = contents("");
-            RecordedProgress plan = restore(bucket, "", restoreMs, true);
+            List<RestoreStep> plan = restore(bucket, "", restoreMs, true);
             assertThat(contents("")).as("-Dseed=%d", seed).isEqualTo(before);
-            RecordedProgress done = restore(bucket, "", restoreMs, false);
+            List<RestoreStep> done = restore(bucket, "", restoreMs, false);
             assertThat(contents("")).as("-Dseed=%d", seed).isEqualTo(original);
-            assertThat(done.count(Outcome.MADE)).isEqualTo(done.steps.size());
-            assertThat(plan.count(Outcome.PLANNED)).isEqualTo(done.steps.size());
-            assertThat(done.keys).isGreaterThanOrEqualTo(original.size());
-            assertThat(restore(bucket, "", restoreMs, false).steps).as("again").isEmpty();
+            assertThat(done).allMatch(step -> step.outcome() == Outcome.MADE);
+            assertThat(plan)
+                    .hasSameSizeAs(done)
+                    .allMatch(step -> step.outcome() == Outcome.PLANNED);
+            assertThat(restore(bucket, "", restoreMs, false)).as("again").isEmpty();
         }
     }
 
@@ -119,7 +98,7 @@ class PointInTimeRestoreTest {
         write(200);
         Map<String, String> others = contents("");
         others.keySet().removeIf(key -> key.startsWith("k1"));
-        assertThat(restore(bucket, "k1", restoreMs, false).steps).isNotEmpty();
+        assertThat(restore(bucket, "k1", restoreMs, false)).isNotEmpty();
         assertThat(contents("k1")).isEqualTo(original);
         Map<String, String> after = contents("");
         after.keySet().removeIf(key -> key.startsWith("k1"));
@@ -136,11 +115,10 @@ class PointInTimeRestoreTest {
         commit("altered", 3);
         commit("added", 4);
         delete("gone");
-        RecordedProgress steps = new RecordedProgress();
-        new PointInTimeRestore(
+        List<RestoreStep> steps =
+                run(
                         metadata,
                         bucket,
-                        "",
                         restoreMs,
                         () -> {
                             synchronized (this) {
@@ -150,10 +128,9 @@ class PointInTimeRestoreTest {
                                 commit("added", 7);
                             }
                             return UUID.randomUUID();
-                        })
-                .run(false, steps);
-        assertThat(steps.steps).extracting(Step::outcome).containsOnly(Outcome.OVERTAKEN);
-        assertThat(steps.steps).hasSize(3);
+                        });
+        assertThat(steps).extracting(RestoreStep::outcome).containsOnly(Outcome.OVERTAKEN);
+        assertThat(steps).hasSize(3);
         assertThat(contents(""))
                 .isEqualTo(
                         Map.of(
@@ -173,7 +150,6 @@ class PointInTimeRestoreTest {
         long restoreMs = placement.nowMs();
         commit("altered", 3);
         commit("added", 4);
-        RecordedProgress steps = new RecordedProgress();
         Metadata interrupted =
                 intercepted((method, response) -> {
                     if (method.equals("list")) {
@@ -182,12 +158,30 @@ class PointInTimeRestoreTest {
                     }
                     return response;
                 });
-        new PointInTimeRestore(interrupted, bucket, "", restoreMs, UUID::randomUUID)
-                .run(false, steps);
-        assertThat(steps.steps).hasSize(2);
-        assertThat(steps.steps).extracting(Step::outcome).containsOnly(Outcome.OVERTAKEN);
+        List<RestoreStep> steps = run(interrupted, bucket, restoreMs, UUID::randomUUID);
+        assertThat(steps).hasSize(2);
+        assertThat(steps).extracting(RestoreStep::outcome).containsOnly(Outcome.OVERTAKEN);
         assertThat(contents("").get("altered")).endsWith("{new=tag}");
         assertThat(contents("").get("added")).endsWith("{new=tag}");
+    }
+
+    @Test
+    void changeOfTagsJustBeforeTheCommandWins() {
+        BucketRow bucket = bucket();
+        commit("altered", 1);
+        long restoreMs = placement.nowMs();
+        commit("altered", 3);
+        List<RestoreStep> steps =
+                run(
+                        metadata,
+                        bucket,
+                        restoreMs,
+                        () -> {
+                            tag("altered");
+                            return UUID.randomUUID();
+                        });
+        assertThat(steps).extracting(RestoreStep::outcome).containsExactly(Outcome.OVERTAKEN);
+        assertThat(contents("").get("altered")).endsWith("{new=tag}");
     }
 
     /**
@@ -204,22 +198,20 @@ class PointInTimeRestoreTest {
         delete("gone");
         erase("altered");
         commit("altered", 4);
-        RecordedProgress steps = new RecordedProgress();
-        new PointInTimeRestore(
+        List<RestoreStep> steps =
+                run(
                         metadata,
                         bucket,
-                        "",
                         restoreMs,
                         () -> {
                             erase("gone");
                             return UUID.randomUUID();
-                        })
-                .run(false, steps);
-        assertThat(steps.steps).extracting(Step::outcome).containsOnly(Outcome.IMPOSSIBLE);
-        assertThat(steps.steps)
-                .extracting(Step::detail)
+                        });
+        assertThat(steps).extracting(RestoreStep::outcome).containsOnly(Outcome.IMPOSSIBLE);
+        assertThat(steps)
+                .extracting(RestoreStep::detail)
                 .hasSize(2)
-                .allMatch(d -> d.contains("erased"));
+                .allMatch(d -> d.contains("purged"));
         assertThat(contents("").keySet()).containsExactly("altered");
         assertThat(metadata.findAsOf(Given.BUCKET, "gone", restoreMs).erasedMs()).isPositive();
     }
@@ -240,13 +232,12 @@ class PointInTimeRestoreTest {
         long restoreMs = placement.nowMs();
         commit("altered", 3);
         Map<String, String> before = contents("");
-        RecordedProgress steps = new RecordedProgress();
         Metadata limited =
                 intercepted((method, response) ->
                         method.equals("listAsOf") ? ObjectPage.EMPTY : response);
-        new PointInTimeRestore(limited, bucket, "", restoreMs, UUID::randomUUID).run(false, steps);
-        assertThat(steps.steps).hasSize(2);
-        assertThat(steps.steps).extracting(Step::outcome).containsOnly(Outcome.IMPOSSIBLE);
+        List<RestoreStep> steps = run(limited, bucket, restoreMs, UUID::randomUUID);
+        assertThat(steps).hasSize(2);
+        assertThat(steps).extracting(RestoreStep::outcome).containsOnly(Outcome.IMPOSSIBLE);
         assertThat(contents("")).isEqualTo(before);
     }
 
@@ -259,23 +250,19 @@ class PointInTimeRestoreTest {
         delete("gone");
         BucketId second = new BucketId(new UUID(7, 7));
         assertThatThrownBy(() ->
-                        new PointInTimeRestore(
-                                        metadata,
-                                        bucket,
-                                        "",
-                                        restoreMs,
-                                        () -> {
-                                            recreateBucket(second);
-                                            return UUID.randomUUID();
-                                        })
-                                .run(false, new RecordedProgress()))
+                        run(
+                                metadata,
+                                bucket,
+                                restoreMs,
+                                () -> {
+                                    recreateBucket(second);
+                                    return UUID.randomUUID();
+                                }))
                 .isInstanceOf(NoSuchBucketException.class);
         assertThat(metadata.list(new ListQuery(second, "", "", "", 10)).entries())
                 .extracting(ListedObject::key)
                 .containsExactly("new");
-        assertThatThrownBy(() ->
-                        new PointInTimeRestore(metadata, bucket, "", restoreMs, UUID::randomUUID)
-                                .run(false, new RecordedProgress()))
+        assertThatThrownBy(() -> run(metadata, bucket, restoreMs, UUID::randomUUID))
                 .isInstanceOf(NoSuchBucketException.class);
     }
 
@@ -296,21 +283,19 @@ class PointInTimeRestoreTest {
                     client.execute(
                             new DeleteObject(
                                     Given.command(3), Given.BUCKET, "gone", new Always(), 1));
-            RecordedProgress steps = new RecordedProgress();
-            new PointInTimeRestore(
+            List<RestoreStep> steps =
+                    run(
                             client,
                             bucket,
-                            "",
                             restoreMs,
                             () -> {
                                 while (limited.nowMs() <= restoreMs + horizonMs) {
                                     var _ = client.execute(commitCommand("other", 4));
                                 }
                                 return UUID.randomUUID();
-                            })
-                    .run(false, steps);
-            assertThat(steps.steps)
-                    .extracting(Step::detail)
+                            });
+            assertThat(steps)
+                    .extracting(RestoreStep::detail)
                     .containsExactly("its data has left the history window");
             assertThat(client.object(Given.BUCKET, "gone")).isEmpty();
         }
@@ -330,10 +315,9 @@ class PointInTimeRestoreTest {
                 var _ = client.execute(commitCommand("a", i));
             }
             long fromMs = limited.nowMs() - horizonMs;
-            assertThat(client.history()).isEqualTo(new RetainedHistory(fromMs, horizonMs));
-            assertThatThrownBy(() ->
-                            new PointInTimeRestore(
-                                    client, bucket, "", fromMs - 1, UUID::randomUUID))
+            assertThat(client.history())
+                    .isEqualTo(new RetainedHistory(fromMs, horizonMs, List.of(limited.nowMs())));
+            assertThatThrownBy(() -> run(client, bucket, fromMs - 1, UUID::randomUUID))
                     .isInstanceOf(OutOfHistoryException.class);
         }
         BucketRow young =
@@ -345,9 +329,7 @@ class PointInTimeRestoreTest {
                         placement.nowMs() + 1,
                         bucket().state(),
                         Given.command(1));
-        assertThatThrownBy(() ->
-                        new PointInTimeRestore(
-                                metadata, young, "", placement.nowMs(), UUID::randomUUID))
+        assertThatThrownBy(() -> run(metadata, young, placement.nowMs(), UUID::randomUUID))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("created after the requested time");
     }
@@ -358,17 +340,20 @@ class PointInTimeRestoreTest {
      */
     @Test
     void restoredVersionLeaseEndsWithHistoryWindow() {
-        ObjectVersion original = Given.version(1, 5);
-        ObjectVersion restored = RestoredVersions.of(original, Given.version(2, 5).id(), 77, 1_234);
-        assertThat(restored.id()).isEqualTo(Given.version(2, 5).id());
-        assertThat(restored.modifiedMs()).isEqualTo(77);
-        assertThat(RestoredVersions.isEquivalent(original, restored)).isTrue();
-        assertThat(RestoredVersions.isEquivalent(original, restored.withTags(Map.of("a", "b"))))
-                .isFalse();
+        BucketRow bucket = bucket();
+        ObjectVersion original = Given.version(2, 5);
+        commit("gone", 2);
+        long restoreMs = placement.nowMs();
+        delete("gone");
+        assertThat(restore(bucket, "", restoreMs, false)).hasSize(1);
+        ObjectVersion restored = metadata.object(Given.BUCKET, "gone").orElseThrow().version();
+        assertThat(restored.id()).isNotEqualTo(original.id());
+        assertThat(restored.modifiedMs()).isNotEqualTo(original.modifiedMs());
         var originalStream = ((ObjectBody.Streamed) original.body()).streams().getFirst();
         var restoredStream = ((ObjectBody.Streamed) restored.body()).streams().getFirst();
         assertThat(restoredStream.stream()).isEqualTo(originalStream.stream());
-        assertThat(restoredStream.leaseEndMs()).isEqualTo(1_234);
+        assertThat(restoredStream.leaseEndMs())
+                .isEqualTo(restoreMs + metadata.history().horizonMs());
     }
 
     /** Returns a proxy that passes each result through the interceptor. */
@@ -421,11 +406,18 @@ class PointInTimeRestoreTest {
                                 1));
     }
 
-    private RecordedProgress restore(BucketRow bucket, String prefix, long timeMs, boolean dryRun) {
-        RecordedProgress steps = new RecordedProgress();
-        new PointInTimeRestore(metadata, bucket, prefix, timeMs, UUID::randomUUID)
-                .run(dryRun, steps);
-        return steps;
+    private List<RestoreStep> restore(
+            BucketRow bucket, String prefix, long timeMs, boolean dryRun) {
+        return TestRestore.run(
+                TestRestore.start(metadata, bucket, Point.at(timeMs), UUID::randomUUID),
+                prefix,
+                TestRestore.ALL,
+                dryRun);
+    }
+
+    private static List<RestoreStep> run(
+            Metadata client, BucketRow bucket, long timeMs, Supplier<UUID> ids) {
+        return TestRestore.run(TestRestore.start(client, bucket, Point.at(timeMs), ids));
     }
 
     private void write(int commands) {
@@ -492,6 +484,6 @@ class PointInTimeRestoreTest {
                     case ObjectBody.Streamed(var streams) ->
                             streams.stream().map(s -> s.stream().toString()).toList().toString();
                 };
-        return version.etag() + " " + bytes + " " + new TreeMap<>(version.tags());
+        return version.etag() + " " + bytes + " " + new TreeMap<>(version.attributes().tags());
     }
 }

@@ -3,10 +3,10 @@ package io.cyxcloud.placement.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.object.core.Given;
 import org.junit.jupiter.api.Test;
 

@@ -2,10 +2,10 @@ package io.cyxcloud.placement.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.query.MetadataTable;
-import io.cyxcloud.events.query.OwnedPartition;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.api.query.MetadataTable;
+import io.cyxcloud.placement.api.query.OwnedPartition;
 import io.cyxcloud.placement.model.SimulatedPlacement;
 import java.time.Duration;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.placement.model.MapStore;
+import io.cyxcloud.testkit.Repetitions;
 import io.cyxcloud.testkit.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the replay store with an in-memory map. */
 class StandaloneRocksStoreTest {
-    private static final int OPERATIONS = 30_000;
+    private static final int OPERATIONS = Repetitions.of("operations", 13_000, 30_000);
     private static final int KEYS = 3_000;
 
     /** Every second phase has no scans and writes more rows than the cache holds. */

@@ -15,6 +15,7 @@ import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkDegraded;
 import io.cyxcloud.events.chunk.ChunkEvent.QuorumSatisfied;
 import io.cyxcloud.events.chunk.ChunkHealth;
+import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
@@ -34,6 +35,7 @@ import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.notification.EventType;
 import io.cyxcloud.events.notification.NotificationRule;
 import io.cyxcloud.events.notification.ObjectNotification;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
@@ -41,21 +43,12 @@ import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectContent;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
-import io.cyxcloud.events.query.HeldShard;
-import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
-import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
-import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
-import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
-import io.cyxcloud.events.query.ObjectReply.PartitionFenced;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.query.VersionsQuery;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
@@ -71,6 +64,16 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindHeldShards;
+import io.cyxcloud.placement.api.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnavailableResponse;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectWritten;
+import io.cyxcloud.placement.api.query.ObjectReply.PartitionFenced;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.query.VersionsQuery;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.identity.IdentityView;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
@@ -443,15 +446,10 @@ class PlacementTopologyTest {
                         Given.BUCKET,
                         key,
                         new ObjectVersion(
-                                new VersionId(Given.id(number)),
-                                5,
-                                "e",
-                                5,
-                                "COMPACT",
-                                Map.of(),
-                                Map.of(),
-                                Map.of(),
-                                new Streamed(List.of(stream))),
+                                new ObjectIdentity(new VersionId(Given.id(number)), 5),
+                                ObjectContent.withoutParts(
+                                        "e", Map.of(), new Streamed(List.of(stream))),
+                                ObjectAttributes.DEFAULT.withStorageClass("COMPACT")),
                         new Always()));
     }
 

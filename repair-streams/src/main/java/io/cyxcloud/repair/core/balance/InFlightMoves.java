@@ -1,9 +1,9 @@
 package io.cyxcloud.repair.core.balance;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
-import io.cyxcloud.events.state.ShardMove;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.placement.api.row.ShardMove;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

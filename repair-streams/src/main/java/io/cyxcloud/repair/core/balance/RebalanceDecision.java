@@ -15,11 +15,11 @@ public sealed interface RebalanceDecision {
         /** The shard is outside the region to which its bucket is bound. */
         OUTSIDE_REGION("it was outside of its bucket's region"),
         /** Losing one node would lose two shards. */
-        SHARED_NODE("two shards were on one node"),
+        SHARED_NODE("two shards were on one disk"),
         /** Losing one datacenter would lose more shards than the class allows. */
-        CROWDED_DOMAIN("too many shards were in one datacenter, rack or host"),
+        CROWDED_DOMAIN("too many shards were in one datacenter, rack or machine"),
         /** The node is fuller than others. */
-        SKEW("to balance the nodes");
+        SKEW("to balance the disks");
 
         private final String text;
 

@@ -3,8 +3,6 @@ package io.cyxcloud.repair.core.reencode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.query.ChunkCoding;
-import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeHealth;
@@ -12,6 +10,8 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.placement.api.query.ChunkCoding;
+import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.selection.core.StandardClass;
 import io.cyxcloud.placement.selection.core.StoredSchemes;
 import io.cyxcloud.repair.core.reencode.ReencodeSchedule.Outcome;

@@ -55,7 +55,7 @@ final class ClientLink {
             ShardClientConfig config,
             TransportConfig transport,
             LinkChannel channel) {
-        expected = new PeerIdentity(PeerRole.NODE, node.value());
+        expected = new PeerIdentity(PeerRole.DISK, node.value());
         this.owner = owner;
         this.config = config;
         this.quicRequestsMax = transport.quicRequestsMax();
@@ -116,7 +116,7 @@ final class ClientLink {
             case Frame.RequestStart _, Frame.Cancel _, Frame.Trace _ ->
                     abort(
                             new ShardException(
-                                    ShardFailure.PROTOCOL, "unexpected request frame from a node"));
+                                    ShardFailure.PROTOCOL, "unexpected request frame from a disk"));
         }
     }
 
@@ -297,7 +297,7 @@ final class ClientLink {
                 cause =
                         new ShardException(
                                 ShardFailure.UNAVAILABLE,
-                                "the node has been unresponsive for too long");
+                                "the disk has been unresponsive for too long");
             }
             end(request, failure);
             channel.close();
@@ -349,7 +349,7 @@ final class ClientLink {
             return;
         }
         if (lane == control) {
-            abort(new ShardException(ShardFailure.UNAVAILABLE, "the node closed the connection"));
+            abort(new ShardException(ShardFailure.UNAVAILABLE, "the disk closed the connection"));
             return;
         }
         for (Request<?> request : List.copyOf(inFlight.values())) {

@@ -291,6 +291,6 @@ final class LocalConnection implements NodeRoute {
     }
 
     private ShardException failure(ShardFailure failure, String reason) {
-        return new ShardException(failure, "node " + id + ": " + reason);
+        return new ShardException(failure, "disk " + id + ": " + reason);
     }
 }

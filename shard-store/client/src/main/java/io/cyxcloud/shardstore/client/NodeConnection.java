@@ -90,7 +90,7 @@ final class NodeConnection implements NodeRoute {
             admitted.decrementAndGet();
             request.complete(
                     new ShardException(
-                            ShardFailure.BUSY, "too many requests are queued for node " + node));
+                            ShardFailure.BUSY, "too many requests are queued for disk " + node));
             return;
         }
         try {
@@ -113,7 +113,7 @@ final class NodeConnection implements NodeRoute {
                     request,
                     new ShardException(
                             ShardFailure.UNAVAILABLE,
-                            "node " + node + " at " + endpoint + " could not be reached",
+                            "disk " + node + " at " + endpoint + " could not be reached",
                             waitMs,
                             null));
             return;
@@ -277,7 +277,7 @@ final class NodeConnection implements NodeRoute {
             return;
         }
         LOG.info(
-                "connected to node {} over {}, round trip {} us",
+                "connected to disk {} over {}, round trip {} us",
                 node,
                 dialsQuic ? "QUIC" : "TCP",
                 TimeUnit.NANOSECONDS.toMicros(measuredNanos));
@@ -365,7 +365,7 @@ final class NodeConnection implements NodeRoute {
     }
 
     private ShardException timeout() {
-        return new ShardException(ShardFailure.TIMEOUT, "node " + node + ": request timed out");
+        return new ShardException(ShardFailure.TIMEOUT, "disk " + node + ": request timed out");
     }
 
     /** Marks a QUIC connection at its request limit. It closes after its last upload. */
@@ -401,6 +401,6 @@ final class NodeConnection implements NodeRoute {
 
     private ShardException unavailable(String reason) {
         return new ShardException(
-                ShardFailure.UNAVAILABLE, "node " + node + " at " + endpoint + ": " + reason);
+                ShardFailure.UNAVAILABLE, "disk " + node + " at " + endpoint + ": " + reason);
     }
 }

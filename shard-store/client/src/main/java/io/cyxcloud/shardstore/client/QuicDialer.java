@@ -192,7 +192,7 @@ final class QuicDialer {
                                 close.isApplicationClose()
                                         ? ShardFailure.ofCode(close.error())
                                         : ShardFailure.UNAVAILABLE,
-                                "the node closed the connection: "
+                                "the disk closed the connection: "
                                         + new String(close.reason(), StandardCharsets.UTF_8)));
             }
             context.fireUserEventTriggered(event);

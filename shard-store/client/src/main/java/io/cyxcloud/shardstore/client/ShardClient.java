@@ -253,7 +253,7 @@ public final class ShardClient implements AutoCloseable {
         NodeConnections connections = nodes.get(node);
         if (connections == null || !connections.endpoint().equals(endpoint)) {
             if (connections == null && nodes.size() >= config.nodesMax()) {
-                return new NoRoute(ShardFailure.BUSY, "too many nodes");
+                return new NoRoute(ShardFailure.BUSY, "too many disks");
             }
             connections = nodes.compute(node, (_, old) -> connectionsFor(node, endpoint, old));
         }

@@ -4,9 +4,9 @@ import java.util.Locale;
 
 /** The role in a process's certificate, which determines its permissions. */
 public enum PeerRole {
-    NODE,
+    DISK,
     GATEWAY,
-    PLACEMENT,
+    METADATA,
     REPAIR,
     OPERATOR,
     /** Forwards connections and has no shard permissions. */
@@ -17,12 +17,14 @@ public enum PeerRole {
     PROJECTION,
     NOTIFICATIONS,
     /** A person or tool that reads events from the log. */
-    ANALYST;
+    ANALYST,
+    /** Runs jobs. */
+    WORKER;
 
     /** Returns whether the role may store shards. */
     public boolean mayPut() {
         return switch (this) {
-            case NODE, GATEWAY, PLACEMENT, REPAIR, OPERATOR, CONSOLE -> true;
+            case DISK, GATEWAY, METADATA, REPAIR, OPERATOR, CONSOLE, WORKER -> true;
             case RELAY, BROKER, PROJECTION, NOTIFICATIONS, ANALYST -> false;
         };
     }
@@ -30,7 +32,7 @@ public enum PeerRole {
     /** Returns whether the role may read and stat shards. */
     public boolean mayGet() {
         return switch (this) {
-            case NODE, GATEWAY, PLACEMENT, REPAIR, OPERATOR, CONSOLE -> true;
+            case DISK, GATEWAY, METADATA, REPAIR, OPERATOR, CONSOLE, WORKER -> true;
             case RELAY, BROKER, PROJECTION, NOTIFICATIONS, ANALYST -> false;
         };
     }
@@ -38,8 +40,8 @@ public enum PeerRole {
     /** Returns whether the role may delete shards. */
     public boolean mayDelete() {
         return switch (this) {
-            case PLACEMENT, REPAIR, OPERATOR, CONSOLE -> true;
-            case NODE, GATEWAY, RELAY -> false;
+            case METADATA, REPAIR, OPERATOR, CONSOLE -> true;
+            case DISK, GATEWAY, RELAY, WORKER -> false;
             case BROKER, PROJECTION, NOTIFICATIONS, ANALYST -> false;
         };
     }
@@ -47,8 +49,8 @@ public enum PeerRole {
     /** Returns whether the role may list and verify shards. */
     public boolean mayInspect() {
         return switch (this) {
-            case NODE, PLACEMENT, REPAIR, OPERATOR, CONSOLE -> true;
-            case GATEWAY, RELAY -> false;
+            case DISK, METADATA, REPAIR, OPERATOR, CONSOLE -> true;
+            case GATEWAY, RELAY, WORKER -> false;
             case BROKER, PROJECTION, NOTIFICATIONS, ANALYST -> false;
         };
     }

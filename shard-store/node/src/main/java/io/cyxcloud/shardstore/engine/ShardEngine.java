@@ -127,10 +127,53 @@ public final class ShardEngine implements AutoCloseable {
             EngineListener listener,
             InstantSource clock,
             RequestPriority priority) {
+        return open(directory, config, listener, clock, priority, false);
+    }
+
+    /**
+     * Opens a directory without changing it. The index is recovered in a temporary directory, and
+     * all writes are discarded, so the caller must only read and must disable compaction.
+     *
+     * @throws StorageDirectoryException if the directory is in use or unreadable
+     */
+    public static ShardEngine openReadOnly(Path directory, EngineConfig config) {
+        return open(
+                directory,
+                config,
+                EngineListener.none(),
+                InstantSource.system(),
+                new RequestPriority(),
+                true);
+    }
+
+    private static ShardEngine open(
+            Path directory,
+            EngineConfig config,
+            EngineListener listener,
+            InstantSource clock,
+            RequestPriority priority,
+            boolean isReadOnly) {
         DirectoryLock lock = DirectoryLock.acquire(directory);
         try {
             SegmentFiles files =
-                    new DiskSegmentFiles(directory.resolve("segments"), config.directWrites());
+                    new DiskSegmentFiles(
+                            directory.resolve("segments"), config.directWrites() && !isReadOnly);
+            if (isReadOnly) {
+                ReadOnlyDisk disk = new ReadOnlyDisk(files, directory.resolve("index"));
+                return new ShardEngine(
+                        "read-only",
+                        disk,
+                        disk.index(),
+                        config,
+                        listener,
+                        clock,
+                        priority,
+                        () -> {
+                            try (lock) {
+                                disk.deleteIndex();
+                            }
+                        });
+            }
             IndexSource source = IndexSource.rocks(directory.resolve("index"));
             String name = String.valueOf(directory.getFileName());
             return new ShardEngine(name, files, source, config, listener, clock, priority, lock);

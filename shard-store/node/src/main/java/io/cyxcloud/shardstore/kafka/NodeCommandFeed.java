@@ -87,7 +87,7 @@ public final class NodeCommandFeed implements AutoCloseable {
             } catch (KafkaException e) {
                 // Restarting at the committed offset would repeat the deletions.
                 LOG.warn(
-                        "node {}: cannot commit its command offset; the next commit covers it",
+                        "disk {}: cannot commit its command offset; the next commit covers it",
                         node,
                         e);
             }
@@ -116,7 +116,7 @@ public final class NodeCommandFeed implements AutoCloseable {
         } catch (KafkaException e) {
             throw e;
         } catch (RuntimeException e) {
-            LOG.error("node {}: a command failed and will be resent", node, e);
+            LOG.error("disk {}: a command failed and will be resent", node, e);
         }
     }
 

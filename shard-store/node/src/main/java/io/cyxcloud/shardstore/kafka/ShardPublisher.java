@@ -130,7 +130,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     /** Reports the disk's shards as missing, as far as its index is still readable. */
     @Override
     public void onDiskLost(String reason) {
-        LOG.error("node {}: {}", node, reason);
+        LOG.error("disk {}: {}", node, reason);
         ShardEngine currentEngine = engine;
         if (currentEngine != null) {
             Thread.ofPlatform()
@@ -156,9 +156,10 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
                 count.incrementAndGet();
             });
         } catch (ShardException | StorageDirectoryException e) {
-            LOG.warn("node {}: could not list all shards of a lost disk: {}", node, e.getMessage());
+            LOG.warn(
+                    "disk {}: could not list all shards of a lost drive: {}", node, e.getMessage());
         }
-        LOG.error("node {}: reported {} shards of a lost disk as missing", node, count);
+        LOG.error("disk {}: reported {} shards of a lost drive as missing", node, count);
     }
 
     /** Returns whether the unpublished backlog is so large that puts must be rejected. */
@@ -217,16 +218,16 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
                 // Freeze the checkpoint so that the next start retries the replay. New changes are
                 // still published.
                 checkpointEnabled = false;
-                LOG.error("node {}: failed to republish changes from before the restart", node, e);
+                LOG.error("disk {}: failed to republish changes from before the restart", node, e);
             }
             engine.endReplay();
             publishLoop(engine);
         } catch (InterruptedException | StoppedException e) {
             LOG.info(
-                    "node {}: stopped with {} unpublished shard events", node, unpublished.count());
+                    "disk {}: stopped with {} unpublished shard events", node, unpublished.count());
         } catch (RuntimeException e) {
             // Puts are rejected once the backlog reaches its limit. A restart resumes publishing.
-            LOG.error("node {}: shard event publisher failed; restart the node", node, e);
+            LOG.error("disk {}: shard event publisher failed; restart the process", node, e);
         }
     }
 
@@ -259,7 +260,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
             remaining = retries;
         }
         if (!window.isEmpty()) {
-            LOG.info("node {}: republished {} shard events", node, window.size());
+            LOG.info("disk {}: republished {} shard events", node, window.size());
             engine.markPublished(window.getLast().end());
             window.clear();
         }
@@ -346,7 +347,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
             DiskThreads.run(() -> engine.markPublished(upTo));
         } catch (ShardException e) {
             checkpointEnabled = false;
-            LOG.error("node {}: failed to save the published position {}", node, upTo, e);
+            LOG.error("disk {}: failed to save the published position {}", node, upTo, e);
         }
     }
 
@@ -365,7 +366,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     private void retryFailed() {
         int count = failed.size();
         if (count > 0) {
-            LOG.warn("node {}: failed to publish {} shard events; retrying", node, count);
+            LOG.warn("disk {}: failed to publish {} shard events; retrying", node, count);
             backOff();
         }
         for (int i = 0; i < count; i++) {

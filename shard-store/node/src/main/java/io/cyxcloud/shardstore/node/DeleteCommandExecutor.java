@@ -64,7 +64,7 @@ final class DeleteCommandExecutor {
                 var _ = deletion.join();
             } catch (CompletionException e) {
                 LOG.warn(
-                        "node {}: failed to delete a shard: {}",
+                        "disk {}: failed to delete a shard: {}",
                         self,
                         String.valueOf(e.getCause()));
             }

@@ -143,7 +143,7 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     }
 
     private ShardException saturated() {
-        return busy("node " + self + " has too many shard events waiting for the event log");
+        return busy("disk " + self + " has too many shard events waiting for the event log");
     }
 
     @Override

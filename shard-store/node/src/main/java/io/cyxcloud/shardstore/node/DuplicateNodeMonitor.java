@@ -91,7 +91,7 @@ final class DuplicateNodeMonitor implements AutoCloseable {
     }
 
     private static String message(NodeId node, Incarnation duplicate) {
-        return ("node %s is already running at %s: one process has a copied data directory or a"
+        return ("disk %s is already running at %s: one process has a copied data directory or a"
                         + " wrong id. Stop one of them; a copied directory cannot be used alongside the"
                         + " original.")
                 .formatted(node, duplicate.endpoint());

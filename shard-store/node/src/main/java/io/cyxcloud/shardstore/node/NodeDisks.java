@@ -77,7 +77,8 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
                 if (e.isRejection()) {
                     break;
                 }
-                LOG.error("node {} could not open a disk and continues without it", config.id(), e);
+                LOG.error(
+                        "disk {} could not open a drive and continues without it", config.id(), e);
                 lost.add(new LostDisk(directory, String.valueOf(e.getMessage())));
             }
         }

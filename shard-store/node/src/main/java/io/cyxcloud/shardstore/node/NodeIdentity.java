@@ -79,7 +79,7 @@ public final class NodeIdentity {
         String owner = lines.isEmpty() ? "" : lines.getFirst().strip();
         if (!owner.equals(id.value())) {
             throw StorageDirectoryException.rejection(
-                    "directory " + directory + " belongs to node '" + owner + "', not to " + id);
+                    "directory " + directory + " belongs to disk '" + owner + "', not to " + id);
         }
         return lines.size() > 1 ? lines.get(1).strip() : write(file, id);
     }

@@ -174,7 +174,7 @@ public final class StorageNode implements AutoCloseable {
                                         .name("refused-" + config.id())
                                         .start(() -> stopAsDuplicate(reason)));
         LOG.info(
-                "node {} {} {}, {} of {} bytes used",
+                "disk {} {} {}, {} of {} bytes used",
                 config.id(),
                 config.relays().isEmpty() ? "listens on" : "is reachable through one of",
                 config.endpoints(),
@@ -279,7 +279,7 @@ public final class StorageNode implements AutoCloseable {
     @Override
     public void close() {
         if (resources.close()) {
-            LOG.info("node {} stopped", config.id());
+            LOG.info("disk {} stopped", config.id());
         }
     }
 }

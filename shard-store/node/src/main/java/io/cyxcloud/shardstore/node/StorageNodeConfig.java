@@ -16,7 +16,7 @@ import java.util.List;
  * @param relays relays in order of preference, for a node that cannot accept connections; if not
  *     empty, the node does not listen
  * @param dataDirs one directory per disk; created if missing and permanently bound to this node id
- * @param tls the certificate must name {@code cyx://node/ID}
+ * @param tls the certificate must name {@code cyx://disk/ID}
  * @param engine limits of each disk's engine, including its capacity
  * @param limits all other limits
  */

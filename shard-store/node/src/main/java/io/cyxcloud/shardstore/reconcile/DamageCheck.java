@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds all lost and corrupt shards of a node soon after any sign of damage, so that they are
- * repaired before another disk fails (D441). Lost shards are also sought after every start, because
+ * repaired before another disk fails. Lost shards are also sought after every start, because
  * recovery cannot tell them from unfinished writes. A marker file makes the check survive a
  * restart, and lets others request it. Used by one thread, except for {@link #progress}.
  */
@@ -121,7 +121,7 @@ public final class DamageCheck {
         if (isPending) {
             long corruptCount = reportCorrupt(sleeper);
             LOG.warn(
-                    "node {}: checked all shards after a sign of damage: {} lost, {} corrupt",
+                    "disk {}: checked all shards after a sign of damage: {} lost, {} corrupt",
                     self,
                     lostCount,
                     corruptCount);

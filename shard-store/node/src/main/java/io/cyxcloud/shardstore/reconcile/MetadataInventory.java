@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.reconcile;
 
-import io.cyxcloud.events.query.HeldShard;
-import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ShardId;
@@ -21,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Reads the metadata's records of one node's shards, individually or as a sorted scan. Thread-safe.
  */
 public final class MetadataInventory {
+    /** Consecutive shards, and the first chunk of the next page, which is null at the end. */
+    public record Page(List<HeldShard> shards, @Nullable ChunkId next) {}
+
     /**
      * Queries the metadata about the node. Calls block and reflect all events that the node
      * published earlier.
@@ -34,7 +36,7 @@ public final class MetadataInventory {
          *
          * @param from the first chunk to include, or null to start at the beginning
          */
-        HeldShardsResponse held(int partition, @Nullable ChunkId from, int chunksMax);
+        Page held(int partition, @Nullable ChunkId from, int chunksMax);
     }
 
     private static final int PAGE_CHUNKS = 500;
@@ -79,7 +81,7 @@ public final class MetadataInventory {
 
         Optional<HeldShard> poll() {
             while (page.isEmpty() && !ended) {
-                HeldShardsResponse response = source.held(partition, next, PAGE_CHUNKS);
+                Page response = source.held(partition, next, PAGE_CHUNKS);
                 page.addAll(response.shards());
                 next = response.next();
                 ended = next == null;

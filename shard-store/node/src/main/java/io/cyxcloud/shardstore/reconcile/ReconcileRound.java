@@ -1,11 +1,11 @@
 package io.cyxcloud.shardstore.reconcile;
 
+import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.query.HeldShard;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
@@ -119,17 +119,22 @@ final class ReconcileRound {
     }
 
     /**
-     * Instead of {@link #run}, reports only the stored shards that have disappeared, and counts
-     * them.
+     * Instead of {@link #run}, reports only what a crash or a recovery can lose: stored shards, and
+     * the acknowledgements of placed shards, which can reach the log after their commit.
+     *
+     * @return the number of shards that have disappeared
      */
     int reportLost() {
-        scan(pair ->
-                pair.onDisk() == null
-                        && pair.known() != null
-                        && pair.known().isExpected()
-                        // A shard that was written after the listing needs no time to settle.
-                        && disks.stat(pair.shard()).isEmpty());
+        scan(pair -> pair.isUnacknowledged() || hasDisappeared(pair));
         return missingPublished;
+    }
+
+    private boolean hasDisappeared(ShardPair pair) {
+        return pair.onDisk() == null
+                && pair.known() != null
+                && pair.known().isExpected()
+                // A shard that was written after the listing needs no time to settle.
+                && disks.stat(pair.shard()).isEmpty();
     }
 
     private static boolean isUnknown(ShardPair pair) {
@@ -146,11 +151,11 @@ final class ReconcileRound {
         PairedInventories pairs =
                 new PairedInventories(
                         new InventoryIterator(disks::list, ShardRange.all()), metadata.all());
-        List<ShardId> candidates = new ArrayList<>();
+        List<ShardPair> candidates = new ArrayList<>();
         for (long scanned = 1; pairs.hasNext(); scanned++) {
             ShardPair pair = pairs.next();
             if (filter.test(pair) && pair.difference().isPresent()) {
-                candidates.add(pair.shard());
+                candidates.add(pair);
             }
             if (scanned % THROTTLE_BATCH_SIZE == 0) {
                 sleeper.await(
@@ -172,17 +177,18 @@ final class ReconcileRound {
         unknownCount += isUnknown(pair) ? 1 : 0;
     }
 
-    private void recheck(List<ShardId> candidates) {
-        if (candidates.isEmpty()) {
-            return;
+    private void recheck(List<ShardPair> candidates) {
+        // A repeated acknowledgement is harmless, and a busy disk always has some in flight.
+        if (!candidates.stream().allMatch(ShardPair::isUnacknowledged)) {
+            sleeper.await(limits.settleTime());
         }
-        sleeper.await(limits.settleTime());
-        for (ShardId shard : candidates) {
+        for (ShardPair candidate : candidates) {
+            ShardId shard = candidate.shard();
             sleeper.await(Duration.ZERO);
             try {
                 recheck(shard);
             } catch (ShardException e) {
-                LOG.info("node {}: skipped reconciling {}: {}", self, shard, e.getMessage());
+                LOG.info("disk {}: skipped reconciling {}: {}", self, shard, e.getMessage());
             }
         }
     }

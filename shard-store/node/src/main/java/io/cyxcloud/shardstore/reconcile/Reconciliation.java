@@ -65,7 +65,7 @@ public final class Reconciliation implements AutoCloseable {
                 watchFor(jittered(limits.interval(), 4));
             }
         } catch (ReconcileSleeper.StoppedException | InterruptedException e) {
-            LOG.debug("node {}: reconciliation stopped", self);
+            LOG.debug("disk {}: reconciliation stopped", self);
         }
     }
 
@@ -83,7 +83,7 @@ public final class Reconciliation implements AutoCloseable {
         } catch (ReconcileSleeper.StoppedException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
-            LOG.info("node {}: cannot check for damage yet: {}", self, e.toString());
+            LOG.info("disk {}: cannot check for damage yet: {}", self, e.toString());
             await(limits.settleTime());
         }
     }
@@ -98,22 +98,22 @@ public final class Reconciliation implements AutoCloseable {
             ReconcileRound.Outcome done = newRound().run();
             if (done.differing() > 0) {
                 LOG.warn(
-                        "node {}: reconciliation found differences between disks and metadata: {}",
+                        "disk {}: reconciliation found differences between shards and metadata: {}",
                         self,
                         done);
             } else {
-                LOG.info("node {}: disks and metadata agree: {}", self, done);
+                LOG.info("disk {}: shards and metadata agree: {}", self, done);
             }
         } catch (ReconcileSleeper.StoppedException e) {
             throw e;
         } catch (ForeignLogException e) {
             LOG.error(
-                    "node {}: {}; not publishing them. Check that the node is using its own"
+                    "disk {}: {}; not publishing them. Check that the disk is using its own"
                             + " cluster's event log",
                     self,
                     e.getMessage());
         } catch (RuntimeException e) {
-            LOG.warn("node {}: reconciliation failed: {}", self, e.toString());
+            LOG.warn("disk {}: reconciliation failed: {}", self, e.toString());
         }
     }
 

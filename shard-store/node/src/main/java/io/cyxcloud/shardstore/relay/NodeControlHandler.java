@@ -79,8 +79,8 @@ final class NodeControlHandler extends SimpleChannelInboundHandler<ByteBuf> {
         try {
             X509Certificate presented = PeerTls.certificate(ssl.engine().getSession());
             PeerIdentity peer = PeerIdentity.of(presented);
-            if (peer.role() != PeerRole.NODE) {
-                throw new ShardException(ShardFailure.REJECTED, peer + " is not a node");
+            if (peer.role() != PeerRole.DISK) {
+                throw new ShardException(ShardFailure.REJECTED, peer + " is not a disk");
             }
             NodeId name = new NodeId(peer.name());
             certificate = presented;
@@ -88,7 +88,7 @@ final class NodeControlHandler extends SimpleChannelInboundHandler<ByteBuf> {
             relay.pendingHandshakes().remove(channel);
             relay.registry().add(name, this);
             send(RelaySignal.of(RelaySignal.Kind.WELCOME));
-            LOG.info("node {} registered from {}", name, channel.remoteAddress());
+            LOG.info("disk {} registered from {}", name, channel.remoteAddress());
         } catch (ShardException e) {
             reject(e);
         }
@@ -106,7 +106,7 @@ final class NodeControlHandler extends SimpleChannelInboundHandler<ByteBuf> {
             return;
         }
         if (relay.credentials().isRevoked(certificate)) {
-            LOG.warn("disconnecting node {}: its certificate is revoked", node);
+            LOG.warn("disconnecting disk {}: its certificate is revoked", node);
             close();
             return;
         }
@@ -117,7 +117,7 @@ final class NodeControlHandler extends SimpleChannelInboundHandler<ByteBuf> {
     public void channelInactive(ChannelHandlerContext context) {
         if (node != null) {
             relay.registry().remove(node, this);
-            LOG.info("node {} disconnected", node);
+            LOG.info("disk {} disconnected", node);
         }
         context.fireChannelInactive();
     }
@@ -125,7 +125,7 @@ final class NodeControlHandler extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (node != null) { // A rejected peer has already been logged.
-            LOG.info("node {}: {}", node, cause.toString());
+            LOG.info("disk {}: {}", node, cause.toString());
         }
         close();
     }

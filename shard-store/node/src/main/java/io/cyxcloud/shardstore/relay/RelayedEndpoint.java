@@ -164,7 +164,7 @@ public final class RelayedEndpoint implements AutoCloseable {
             LOG.warn(
                     "relay {} {}",
                     relay,
-                    session.registered ? "disconnected" : "did not accept this node");
+                    session.registered ? "disconnected" : "did not accept this disk");
         } finally {
             current = null;
             var _ = connected.channel().close();

@@ -104,9 +104,9 @@ public final class ShardServer implements AutoCloseable {
             ServerTransports transports)
             throws IOException {
         PeerIdentity identity = PeerTls.self(tls);
-        if (!identity.equals(new PeerIdentity(PeerRole.NODE, self.value()))) {
+        if (!identity.equals(new PeerIdentity(PeerRole.DISK, self.value()))) {
             throw new IllegalArgumentException(
-                    tls.certificate() + " names " + identity + ", expected node " + self);
+                    tls.certificate() + " names " + identity + ", expected disk " + self);
         }
         this.bind = bind;
         this.threads = threads;
@@ -166,7 +166,7 @@ public final class ShardServer implements AutoCloseable {
         binding.awaitUninterruptibly();
         if (!binding.isSuccess()) {
             throw new IOException(
-                    "node " + scope.self() + " cannot listen on " + protocol + " " + bind,
+                    "disk " + scope.self() + " cannot listen on " + protocol + " " + bind,
                     binding.cause());
         }
         return binding.channel();

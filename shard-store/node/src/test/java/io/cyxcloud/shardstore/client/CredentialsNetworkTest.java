@@ -68,7 +68,7 @@ class CredentialsNetworkTest {
     @BeforeEach
     void cluster() throws IOException {
         authority = new TestAuthority(directory);
-        nodeTls = authority.issue("node", "n1");
+        nodeTls = authority.issue("disk", "n1");
         gatewayTls = authority.issue("gateway", "g1");
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             endpoint = new NodeEndpoint("127.0.0.1", socket.getLocalPort());
@@ -89,7 +89,7 @@ class CredentialsNetworkTest {
         ShardClient client = client(transport, 1_000, 60_000);
         client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS);
         TlsFiles old = copyOf(gatewayTls);
-        authority.renew(nodeTls, "node", "n1");
+        authority.renew(nodeTls, "disk", "n1");
         authority.renew(gatewayTls, "gateway", "g1");
         authority.revoke(old); // Peers that still present the old certificate are rejected.
         Awaitility.await().atMost(20, TimeUnit.SECONDS).until(() -> server.connectionCount() == 0);

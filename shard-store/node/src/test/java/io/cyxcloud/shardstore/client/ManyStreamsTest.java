@@ -83,7 +83,7 @@ final class ManyStreamsTest {
                                 endpoint,
                                 new InMemoryShardHandler(executor),
                                 ServerLimits.standard(),
-                                authority.issue("node", "n1"),
+                                authority.issue("disk", "n1"),
                                 threads);
                 ShardClient client =
                         new ShardClient(

@@ -85,7 +85,7 @@ class ShardNetworkTest {
     static void certificates() {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
         authority = new TestAuthority(directory);
-        nodeTls = authority.issue("node", "n1");
+        nodeTls = authority.issue("disk", "n1");
         gatewayTls = authority.issue("gateway", "g1");
         threads = new NetThreads(2, "test-net");
         executor = Executors.newFixedThreadPool(2);
@@ -197,7 +197,7 @@ class ShardNetworkTest {
         assertFails(relay.stat(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
         relay.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
         assertThat(shards.shards).containsOnlyKeys(shard(0));
-        for (String role : List.of("placement", "operator")) {
+        for (String role : List.of("metadata", "operator")) {
             ShardClient allowed = client(authority.issue(role, "a"));
             put(allowed, shard(1), new byte[10]).get(10, TimeUnit.SECONDS);
             assertThat(read(allowed, shard(0), 0, 10)).hasSize(10);
@@ -451,10 +451,10 @@ class ShardNetworkTest {
         assertFails(gateway.delete(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
         assertFails(gateway.list(NODE, endpoint, ShardRange.all(), 1), ShardFailure.REJECTED);
         assertFails(gateway.verify(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
-        ShardClient node = client(authority.issue("node", "n7"));
+        ShardClient node = client(authority.issue("disk", "n7"));
         assertFails(node.delete(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
         assertThat(server.stats().requestsRejected()).isEqualTo(4);
-        client(authority.issue("placement", "p1"))
+        client(authority.issue("metadata", "p1"))
                 .delete(NODE, endpoint, shard(0))
                 .get(10, TimeUnit.SECONDS);
         assertThat(shards.shards).isEmpty();

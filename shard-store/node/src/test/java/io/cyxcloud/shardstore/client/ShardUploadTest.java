@@ -80,7 +80,7 @@ class ShardUploadTest {
     @BeforeAll
     static void certificates() {
         authority = new TestAuthority(directory);
-        nodeTls = authority.issue("node", "n1");
+        nodeTls = authority.issue("disk", "n1");
         gatewayTls = authority.issue("gateway", "g1");
         threads = new NetThreads(2, "test-net");
         executor = Executors.newFixedThreadPool(2);

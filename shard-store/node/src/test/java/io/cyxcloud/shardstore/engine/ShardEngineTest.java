@@ -331,7 +331,7 @@ final class ShardEngineTest {
     void aDirectoryHasOneEngine() {
         assertThatThrownBy(() -> open(TestShards.CONFIG))
                 .isInstanceOf(StorageDirectoryException.class)
-                .hasMessage("directory " + directory + " is in use by another storage node");
+                .hasMessage("directory " + directory + " is in use by another process");
         engine.close();
         open();
     }

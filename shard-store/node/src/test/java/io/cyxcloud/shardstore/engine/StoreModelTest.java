@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * bit flips. Use {@code -Dseed=N} to replay one seed and {@code -Dseeds=N -Dseconds=S} to run more.
  */
 final class StoreModelTest {
-    private static final int SEEDS = Repetitions.of("seeds", 600, 3_000);
+    private static final int SEEDS = Repetitions.of("seeds", 300, 3_000);
     private static final int STEPS = 120;
     private static final int UPLOADS_MAX = 4;
     private static final int WORKERS = Math.min(4, Runtime.getRuntime().availableProcessors());

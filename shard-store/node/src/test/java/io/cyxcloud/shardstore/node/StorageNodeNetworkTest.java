@@ -66,7 +66,7 @@ final class StorageNodeNetworkTest {
                         at,
                         directory.resolve("n1"),
                         1L << 40,
-                        authority.issue("node", "n1"));
+                        authority.issue("disk", "n1"));
         byte[] bytes = new byte[430_000];
         new Random(1).nextBytes(bytes);
         Bytes hash = Blake3.hash(bytes);
@@ -108,7 +108,7 @@ final class StorageNodeNetworkTest {
                         at,
                         directory.resolve("n1"),
                         1L << 40,
-                        authority.issue("node", "n1"));
+                        authority.issue("disk", "n1"));
         List<ShardId> ids = new ArrayList<>();
         try (NetThreads threads = new NetThreads(1, "test");
                 ShardClient repair =

@@ -418,7 +418,7 @@ final class StorageNodeTest {
         assertThatThrownBy(() -> start(new NodeId("other")))
                 .isInstanceOf(StorageDirectoryException.class)
                 .hasMessage(
-                        "directory " + directory + " belongs to node 'dc1-r1-n1', not to other");
+                        "directory " + directory + " belongs to disk 'dc1-r1-n1', not to other");
     }
 
     private void startOnThreeDisks() throws IOException {
@@ -602,7 +602,7 @@ final class StorageNodeTest {
                                 () -> NOW,
                                 handler -> new FakeListener(handler, 7002)))
                 .isInstanceOf(StorageDirectoryException.class)
-                .hasMessageStartingWith("node dc1-r1-n1 is already running at 127.0.0.1:7001");
+                .hasMessageStartingWith("disk dc1-r1-n1 is already running at 127.0.0.1:7001");
         assertThat(isStored(1)).isTrue();
 
         // The copy can be used once the original process has stopped.

@@ -3,11 +3,10 @@ package io.cyxcloud.shardstore.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.query.HeldShard;
-import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
@@ -217,8 +216,8 @@ final class DamageCheckTest {
         }
 
         @Override
-        public HeldShardsResponse held(int partition, @Nullable ChunkId from, int chunksMax) {
-            return new HeldShardsResponse(
+        public MetadataInventory.Page held(int partition, @Nullable ChunkId from, int chunksMax) {
+            return new MetadataInventory.Page(
                     IntStream.range(0, COUNT)
                             .mapToObj(TestShards::id)
                             .sorted(ShardRange.ORDER)

@@ -3,6 +3,7 @@ package io.cyxcloud.shardstore.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
@@ -11,8 +12,6 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.query.HeldShard;
-import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
@@ -172,7 +171,7 @@ class ReconcileModelTest {
         }
 
         @Override
-        public HeldShardsResponse held(int partition, @Nullable ChunkId from, int chunksMax) {
+        public MetadataInventory.Page held(int partition, @Nullable ChunkId from, int chunksMax) {
             simulateActivity();
             List<HeldShard> page = new ArrayList<>();
             int chunks = Math.min(chunksMax, 1 + random.nextInt(3));
@@ -189,7 +188,7 @@ class ReconcileModelTest {
                     continue;
                 }
                 if (!chunk.equals(last) && chunks-- == 0) {
-                    return new HeldShardsResponse(page, chunk);
+                    return new MetadataInventory.Page(page, chunk);
                 }
                 last = chunk;
                 page.add(
@@ -197,7 +196,7 @@ class ReconcileModelTest {
                                 row.getKey(), row.getValue(), released.contains(stream), SIZE));
             }
             simulateActivity();
-            return new HeldShardsResponse(page, null);
+            return new MetadataInventory.Page(page, null);
         }
 
         @Override
@@ -221,15 +220,18 @@ class ReconcileModelTest {
         }
 
         ReconcileRound.Outcome round() {
+            return newRound().run();
+        }
+
+        ReconcileRound newRound() {
             return new ReconcileRound(
-                            NODE,
-                            this,
-                            new MetadataInventory(this),
-                            this,
-                            InstantSource.system(),
-                            LIMITS,
-                            this)
-                    .run();
+                    NODE,
+                    this,
+                    new MetadataInventory(this),
+                    this,
+                    InstantSource.system(),
+                    LIMITS,
+                    this);
         }
 
         /** Stops concurrent changes and lets the publisher catch up. */
@@ -268,6 +270,23 @@ class ReconcileModelTest {
                     .as("differences left, seed %d", seed + i)
                     .isZero();
         }
+    }
+
+    @Test
+    void startAcknowledgesPlacedShardsButLeavesOthersForSalvage() {
+        World world = quietWorld(40);
+        List<ShardId> unacknowledged =
+                world.disk.keySet().stream()
+                        .filter(id -> world.rows.get(id) == ShardState.NOT_SEEN)
+                        .toList();
+
+        var _ = world.newRound().reportLost();
+
+        assertThat(world.reportedEvents)
+                .filteredOn(ShardStored.class::isInstance)
+                .extracting(ShardEvent::shard)
+                .isNotEmpty()
+                .isEqualTo(unacknowledged);
     }
 
     @Test

@@ -92,7 +92,7 @@ class RelayTest {
     void shardsPassBothWaysUnchanged() throws Exception {
         NodeEndpoint endpoint = freeEndpoint();
         Relay relay = relay(endpoint, threads);
-        RelayedEndpoint node = node(NODE, authority.issue("node", "n1"), endpoint);
+        RelayedEndpoint node = node(NODE, authority.issue("disk", "n1"), endpoint);
         await().until(() -> node.current().isPresent());
 
         long seed = Seeds.next();
@@ -129,7 +129,7 @@ class RelayTest {
     void slowReaderStallsOnlyItself() throws Exception {
         NodeEndpoint endpoint = freeEndpoint();
         Relay relay = relay(endpoint, threads);
-        RelayedEndpoint node = node(NODE, authority.issue("node", "n1"), endpoint);
+        RelayedEndpoint node = node(NODE, authority.issue("disk", "n1"), endpoint);
         await().until(() -> node.current().isPresent());
         shards.shards.put(shard(0), new byte[8 * MEBIBYTE]);
 
@@ -176,7 +176,7 @@ class RelayTest {
         NodeEndpoint second = freeEndpoint();
         Relay dying = relay(first, threads);
         var _ = relay(second, threads);
-        RelayedEndpoint node = node(NODE, authority.issue("node", "n1"), first, second);
+        RelayedEndpoint node = node(NODE, authority.issue("disk", "n1"), first, second);
         await().until(() -> node.current().equals(Optional.of(first)));
         shards.gate = new CompletableFuture<>();
         CompletableFuture<Void> inFlight = put(first, 1, new byte[MEBIBYTE]);
@@ -201,7 +201,7 @@ class RelayTest {
         open.add(hanging);
         var _ = relay(first, hanging);
         var _ = relay(second, threads);
-        RelayedEndpoint node = node(NODE, authority.issue("node", "n1"), first, second);
+        RelayedEndpoint node = node(NODE, authority.issue("disk", "n1"), first, second);
         await().until(() -> node.current().equals(Optional.of(first)));
         CountDownLatch hangs = new CountDownLatch(1);
         hanging.group()
@@ -224,14 +224,14 @@ class RelayTest {
     void registersOnlyNodesUnderTheirOwnNames() throws Exception {
         NodeEndpoint endpoint = freeEndpoint();
         Relay relay = relay(endpoint, threads);
-        RelayedEndpoint gateway = node(NODE, gatewayTls, authority.issue("node", "n1"), endpoint);
+        RelayedEndpoint gateway = node(NODE, gatewayTls, authority.issue("disk", "n1"), endpoint);
         await().until(() -> relay.stats().rejected(RelayRejection.UNTRUSTED) > 0);
         TestAuthority other = new TestAuthority(Files.createDirectory(directory.resolve("other")));
-        TlsFiles untrustedTls = other.issue("node", "n1");
+        TlsFiles untrustedTls = other.issue("disk", "n1");
         long before = relay.stats().rejected(RelayRejection.UNTRUSTED);
         gateway.close();
         RelayedEndpoint untrusted =
-                node(NODE, untrustedTls, authority.issue("node", "n1"), endpoint);
+                node(NODE, untrustedTls, authority.issue("disk", "n1"), endpoint);
         await().until(() -> relay.stats().rejected(RelayRejection.UNTRUSTED) > before);
         assertThat(relay.stats().nodeCount()).isZero();
         assertThat(untrusted.current()).isEmpty();
@@ -241,7 +241,7 @@ class RelayTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("cyx://gateway/g1");
 
-        TlsFiles secondTls = authority.issue("node", "n2");
+        TlsFiles secondTls = authority.issue("disk", "n2");
         RelayedEndpoint second = node(new NodeId("n2"), secondTls, endpoint);
         await().until(() -> second.current().isPresent());
         client.ping(new NodeId("n2"), endpoint).get(10, TimeUnit.SECONDS);
@@ -263,7 +263,7 @@ class RelayTest {
     void servesClientsDuringConnectionFlood() throws Exception {
         NodeEndpoint endpoint = freeEndpoint();
         Relay relay = relay(endpoint, threads);
-        RelayedEndpoint node = node(NODE, authority.issue("node", "n1"), endpoint);
+        RelayedEndpoint node = node(NODE, authority.issue("disk", "n1"), endpoint);
         await().until(() -> node.current().isPresent());
         client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
         List<Socket> flood = new ArrayList<>();

@@ -65,7 +65,7 @@ class ServerConnectionTest {
     static void certificates() throws IOException {
         credentials =
                 PeerCredentials.server(
-                        new TestAuthority(directory).issue("node", "n1"), rejection -> {});
+                        new TestAuthority(directory).issue("disk", "n1"), rejection -> {});
     }
 
     private EmbeddedChannel connection(int stallTimeoutMs) {

@@ -57,7 +57,7 @@ class SlowReaderTest {
     @BeforeEach
     void start() throws IOException {
         TestAuthority authority = new TestAuthority(directory);
-        TlsFiles tls = authority.issue("node", "n1");
+        TlsFiles tls = authority.issue("disk", "n1");
         credentials = PeerCredentials.client(authority.issue("gateway", "g1"));
         int port;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -5,7 +5,7 @@ import io.cyxcloud.billing.settlement.PaymentLedger;
 import io.cyxcloud.events.settlement.SignedPayment;
 import io.cyxcloud.events.settlement.Transfer;
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

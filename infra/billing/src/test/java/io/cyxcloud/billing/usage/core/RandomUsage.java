@@ -14,13 +14,16 @@ import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.node.NodeEvent.NodeFailed;
 import io.cyxcloud.events.node.NodeEvent.NodeJoined;
 import io.cyxcloud.events.node.NodeEvent.NodeReturned;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectContent;
 import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
+import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.usage.AccountKind;
@@ -34,6 +37,7 @@ import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
@@ -319,7 +323,14 @@ final class RandomUsage {
                 add(
                         partition,
                         new ObjectCommitted(
-                                command(), bucket, key, version(size), null, number, isNull));
+                                command(),
+                                bucket,
+                                key,
+                                version(size),
+                                null,
+                                number,
+                                isNull,
+                                RequestOrigin.UNKNOWN));
             }
             case 2 -> {
                 if (neverVersioned) {
@@ -339,20 +350,27 @@ final class RandomUsage {
                                 new VersionId(id()),
                                 number,
                                 isNull,
-                                nowMs));
+                                nowMs,
+                                RequestOrigin.UNKNOWN));
             }
             case 3 -> delete(partition, bucket, key, of);
             case 4 -> {
                 UploadPart part =
                         new UploadPart(1 + random.nextInt(3), "", nowMs, Map.of(), manifest(size));
                 of.put(List.of("upload", key, part.number()), size);
-                add(partition, new PartCommitted(bucket, key, upload(bucket, key), part));
+                add(
+                        partition,
+                        new PartCommitted(
+                                bucket, key, upload(bucket, key), part, RequestOrigin.UNKNOWN));
             }
             default -> {
                 for (int part = 1; part <= 3; part++) {
                     of.remove(List.<Object>of("upload", key, part));
                 }
-                add(partition, new UploadAborted(bucket, key, upload(bucket, key), nowMs));
+                add(
+                        partition,
+                        new UploadAborted(
+                                bucket, key, upload(bucket, key), nowMs, RequestOrigin.UNKNOWN));
             }
         }
     }
@@ -377,8 +395,10 @@ final class RandomUsage {
                             new VersionId(id()),
                             number,
                             List.of(),
+                            null,
                             List.of(),
-                            totalBytes));
+                            totalBytes,
+                            RequestOrigin.UNKNOWN));
         }
     }
 
@@ -411,7 +431,10 @@ final class RandomUsage {
                         : Objects.requireNonNull(
                                 nullSequences.remove(List.<Object>of(bucket, key)));
         Objects.requireNonNull(sequences.get(List.<Object>of(bucket, key))).remove(number);
-        add(partition, new ObjectDeleted(bucket, key, new VersionId(id()), nowMs, number));
+        add(
+                partition,
+                new ObjectDeleted(
+                        bucket, key, new VersionId(id()), nowMs, number, RequestOrigin.UNKNOWN));
     }
 
     private String owner(BucketId bucket) {
@@ -428,15 +451,10 @@ final class RandomUsage {
 
     private static ObjectVersion version(long size) {
         return new ObjectVersion(
-                new VersionId(new UUID(0, 1)),
-                size,
-                "",
-                0,
-                "STANDARD",
-                Map.of(),
-                Map.of(),
-                Map.of(),
-                new ObjectBody.Streamed(List.of(manifest(size))));
+                new ObjectIdentity(new VersionId(new UUID(0, 1)), 0),
+                ObjectContent.withoutParts(
+                        "", Map.of(), new ObjectBody.Streamed(List.of(manifest(size)))),
+                ObjectAttributes.DEFAULT);
     }
 
     private static StreamManifest manifest(long size) {

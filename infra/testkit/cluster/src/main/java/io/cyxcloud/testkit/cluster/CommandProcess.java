@@ -2,8 +2,7 @@ package io.cyxcloud.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.server.config.ConfigKey;
-import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.server.roles.RoleKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,8 +17,6 @@ import org.awaitility.Awaitility;
  * Thread-safe.
  */
 public final class CommandProcess implements AutoCloseable {
-    /** For a process that does not live long enough for optimizing compilation to pay off. */
-    public static final List<String> SHORT_LIVED = List.of("-XX:TieredStopAtLevel=1");
 
     private final Process process;
     private final Path output;
@@ -27,19 +24,11 @@ public final class CommandProcess implements AutoCloseable {
     /**
      * Starts a command with the real launcher, and returns at once.
      *
-     * @param output receives standard output and standard error; the launcher is installed next to
-     *     it
+     * @param output receives standard output and standard error
      */
     public CommandProcess(Path output, List<String> javaFlags, String... arguments)
             throws IOException {
-        Path home = output.resolveSibling("installation");
-        Path launcher =
-                Files.exists(home) ? home.resolve("cyxcloud") : TestInstallation.create(home);
-        ProcessBuilder builder = new ProcessBuilder(launcher.toString());
-        builder.command().addAll(List.of(arguments));
-        builder.environment().keySet().removeIf(ConfigKey::isEnvironmentVariable);
-        builder.environment()
-                .put("CYXCLOUD_JAVA_OPTS", "-Xshare:auto " + String.join(" ", javaFlags));
+        ProcessBuilder builder = TestInstallation.command(List.of(), javaFlags, List.of(arguments));
         this.output = output;
         this.process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
@@ -54,7 +43,11 @@ public final class CommandProcess implements AutoCloseable {
             throws IOException {
         Path file = Files.writeString(directory.resolve(name + ".yaml"), config.toYaml());
         return new CommandProcess(
-                directory.resolve(name + ".out"), javaFlags, kind.command(), "--config=" + file);
+                directory.resolve(name + ".out"),
+                javaFlags,
+                "role",
+                kind.command(),
+                "--config=" + file);
     }
 
     public ProcessHandle handle() {

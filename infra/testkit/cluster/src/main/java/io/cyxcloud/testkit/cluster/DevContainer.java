@@ -2,8 +2,8 @@ package io.cyxcloud.testkit.cluster;
 
 import static java.util.Objects.requireNonNull;
 
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.machine.disk.RunDirectory;
+import io.cyxcloud.machine.disk.RunDirectory;
+import io.cyxcloud.runtime.config.ConfigLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,16 +3,16 @@ package io.cyxcloud.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.cli.status.StatusCommand;
+import io.cyxcloud.machine.core.PortBlock;
+import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.perf.cluster.BenchServer;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.context.CloseableStack;
-import io.cyxcloud.server.machine.core.PortBlock;
-import io.cyxcloud.server.machine.disk.Disk;
-import io.cyxcloud.server.machine.run.LocalServer;
-import io.cyxcloud.server.machine.run.Machine;
-import io.cyxcloud.server.machine.run.MachineOptions;
-import io.cyxcloud.server.pki.SecretsDirectory;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.context.CloseableStack;
+import io.cyxcloud.runtime.pki.SecretsDirectory;
+import io.cyxcloud.runtime.process.DirectoryTree;
+import io.cyxcloud.server.machine.LocalServer;
+import io.cyxcloud.server.machine.Machine;
+import io.cyxcloud.server.machine.MachineOptions;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
 import java.net.URI;
@@ -45,11 +45,10 @@ public final class MachineCluster extends TestCluster {
         this.disks = MachineOptions.disksIn(directory, diskCount);
         this.settings =
                 settings(overrides)
-                        .setIfAbsent("server.address", "127.0.0.1")
+                        .setIfAbsent("machine.address", "127.0.0.1")
                         .setIfAbsent("gateway.port", String.valueOf(s3Port));
         if (!Files.exists(disks.getFirst())) {
-            settings.setIfAbsent(
-                    "server.firstPort", String.valueOf(TestPorts.next(PortBlock.SIZE)));
+            settings.setIfAbsent("machine.port", String.valueOf(TestPorts.next(PortBlock.SIZE)));
         }
     }
 

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.codec.SchemaBundle;
 import io.cyxcloud.events.log.LoggedSchemas;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.ProcessContext;
-import io.cyxcloud.server.pki.CertificateAuthority;
-import io.cyxcloud.server.pki.RootCredentials;
-import io.cyxcloud.server.pki.SecretsDirectory;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.runtime.pki.CertificateAuthority;
+import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.runtime.pki.SecretsDirectory;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of separately run roles, for tests that need several datacenters, an external Kafka, or
- * a role that stops alone. Roles are named broker, broker-2, dc1-n1 and so on. Their secrets,
- * settings and output are in a sibling of the data directory. Different roles may be stopped
- * concurrently.
+ * a role that stops alone. Roles are named broker, broker-2, dc1-n1 and so on. The two workers
+ * start only on request. The roles' secrets, settings and output are in a sibling of the data
+ * directory. Different roles may be stopped concurrently.
  */
 public final class SeparateRoles extends TestCluster {
     private static final int PORT_COUNT = 64;
@@ -100,10 +100,10 @@ public final class SeparateRoles extends TestCluster {
                                 "kafka.bootstrapServers",
                                 join(layout.brokers(), i -> "127.0.0.1:" + port(i)))
                         .setIfAbsent("kafka.replicationFactor", String.valueOf(layout.brokers()))
-                        .setIfAbsent("placement.sessionTimeout", "4s")
+                        .setIfAbsent("metadata.sessionTimeout", "4s")
                         .flags(
                                 List.of(
-                                        "placement.query="
+                                        "metadata.query="
                                                 + join(
                                                         layout.placements(),
                                                         i ->
@@ -111,9 +111,8 @@ public final class SeparateRoles extends TestCluster {
                                                                         + port(
                                                                                 layout.brokers()
                                                                                         + i)),
-                                        "placement.standbys="
-                                                + Math.min(1, layout.placements() - 1),
-                                        "cluster.nodesMin=" + layout.nodes(),
+                                        "metadata.standbys=" + Math.min(1, layout.placements() - 1),
+                                        "cluster.disksMin=" + layout.nodes(),
                                         "gateway.credentials=" + secrets().credentials(),
                                         "ingest.keyFile=" + secrets().keyFile()));
         plan();
@@ -157,7 +156,11 @@ public final class SeparateRoles extends TestCluster {
         Role role = role(name);
         var process =
                 CommandProcess.role(
-                        files, name, role.kind(), role.with(settings), CommandProcess.SHORT_LIVED);
+                        files,
+                        name,
+                        role.kind(),
+                        role.with(settings),
+                        TestInstallation.SHORT_LIVED);
         running.put(name, process);
         return process;
     }
@@ -226,7 +229,7 @@ public final class SeparateRoles extends TestCluster {
 
     @Override
     public List<String> nodeNames() {
-        return names(RoleKind.NODE);
+        return names(RoleKind.DISK);
     }
 
     @Override
@@ -257,49 +260,56 @@ public final class SeparateRoles extends TestCluster {
             add(
                     RoleKind.BROKER,
                     name,
-                    "id=" + (i + 1),
-                    "controllerPort=" + (port(i) + 1),
-                    "dataDir=" + directory().resolve(name),
-                    "voters="
+                    "broker.id=" + (i + 1),
+                    "broker.controllerPort=" + (port(i) + 1),
+                    "machine.dataDir=" + (i == 0 ? directory() : directory().resolve(name)),
+                    "broker.voters="
                             + join(
                                     layout.brokers(),
                                     at -> (at + 1) + "@127.0.0.1:" + (port(at) + 1)),
-                    "clusterId=" + new Uuid(1, firstPort));
+                    "broker.clusterId=" + new Uuid(1, firstPort));
         }
         Path state = directory().resolve("state");
         for (int i = 0; i < layout.placements(); i++) {
-            String name = name("placement", i);
-            add(RoleKind.PLACEMENT, name, "dataDir=" + state.resolve(name));
+            String name = name("metadata", i);
+            add(
+                    RoleKind.METADATA,
+                    name,
+                    "machine.dataDir=" + (i == 0 ? state : state.resolve(name)));
         }
         for (int i = 0; i < layout.nodes(); i++) {
             String datacenter = "dc" + (i % layout.datacenters() + 1);
             int index = i / layout.datacenters();
             String id = datacenter + "-n" + (index + 1);
             add(
-                    RoleKind.NODE,
+                    RoleKind.DISK,
                     id,
-                    "id=" + id,
-                    "datacenter=" + datacenter,
-                    "rack=r" + (index % 2 + 1),
-                    "dataDir=" + nodeDirectory(id));
+                    "disk.id=" + id,
+                    "machine.datacenter=" + datacenter,
+                    "machine.rack=r" + (index % 2 + 1),
+                    "disk.dataDirs=" + nodeDirectory(id));
         }
-        add(RoleKind.REPAIR, "repair", "dataDir=" + state.resolve("repair"));
+        add(RoleKind.REPAIR, "repair", "machine.dataDir=" + state);
         for (int i = 0; i < layout.gateways(); i++) {
             add(RoleKind.GATEWAY, name("gateway", i));
         }
+        add(RoleKind.WORKER, "worker");
+        add(RoleKind.WORKER, "worker-2");
     }
 
-    private void add(RoleKind kind, String name, String... sectionSettings) {
+    private void add(RoleKind kind, String name, String... settings) {
         int port = port(roles.size());
         ConfigLoader config =
                 configuration(PeerRole.parse(kind.command()), name)
-                        .flags(
-                                Stream.of(sectionSettings)
-                                        .map(setting -> kind.command() + "." + setting)
-                                        .toList())
+                        .flags(List.of(settings))
                         .setIfAbsent("metrics.port", String.valueOf(port + 1));
-        if (kind != RoleKind.REPAIR) {
-            config.setIfAbsent(kind.command() + ".port", String.valueOf(port));
+        if (kind == RoleKind.WORKER) {
+            config.setIfAbsent(
+                    "console.gateway", layout.gateways() == 0 ? "" : endpoint().toString());
+        } else if (kind != RoleKind.REPAIR) {
+            config.setIfAbsent(
+                    kind == RoleKind.GATEWAY ? "gateway.port" : "machine.port",
+                    String.valueOf(port));
         }
         roles.put(name, new Role(kind, port, config));
     }
@@ -338,10 +348,10 @@ public final class SeparateRoles extends TestCluster {
         ProcessContext connected = connect();
         // Metadata may wait for a checkpoint from the nodes.
         inParallel(
-                Stream.concat(names(RoleKind.PLACEMENT).stream(), nodeNames().stream()).toList(),
+                Stream.concat(names(RoleKind.METADATA).stream(), nodeNames().stream()).toList(),
                 this::start);
         inParallel(stopped(), this::start);
-        Awaitility.await("all nodes")
+        Awaitility.await("all disks")
                 .atMost(TestServer.WAIT_MAX)
                 .until(
                         connected.cluster()::map,
@@ -370,7 +380,9 @@ public final class SeparateRoles extends TestCluster {
     }
 
     private List<String> stopped() {
-        return roles.keySet().stream().filter(name -> !running.containsKey(name)).toList();
+        return roles.keySet().stream()
+                .filter(name -> !running.containsKey(name) && role(name).kind() != RoleKind.WORKER)
+                .toList();
     }
 
     private Role role(String name) {

@@ -88,7 +88,7 @@ public final class SharedCluster implements ParameterResolver {
         return MachineCluster.start(
                 data,
                 14, // for RS(10,4)
-                "placement.lifecycleDay=1s",
+                "metadata.lifecycleDay=1s",
                 "gateway.storageClasses=GLACIER=COMPACT",
                 "gateway.bucketLogEvery=1s",
                 "traces.endpoint=" + collector.endpoint(),

@@ -3,10 +3,10 @@ package io.cyxcloud.testkit.cluster;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.pki.CertificateAuthority;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.runtime.pki.CertificateAuthority;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
@@ -38,12 +38,12 @@ public final class TestBroker implements AutoCloseable {
     public static TestBroker start(Path directory) throws Exception {
         ConfigLoader settings =
                 new ConfigLoader()
-                        .set("broker.port", String.valueOf(TestPorts.next()), "test")
+                        .set("machine.port", String.valueOf(TestPorts.next()), "test")
                         .set("broker.controllerPort", String.valueOf(TestPorts.next()), "test")
-                        .set("broker.dataDir", directory.resolve("broker").toString(), "test")
+                        .set("machine.dataDir", directory.toString(), "test")
                         .set("kafka.replicationFactor", "1", "test");
         settings.set(
-                "kafka.bootstrapServers", "127.0.0.1:" + settings.load().broker().port(), "test");
+                "kafka.bootstrapServers", "127.0.0.1:" + settings.load().machine().port(), "test");
         settings.tls(issue(directory, PeerRole.OPERATOR, "test"), "test");
         TestBroker broker = new TestBroker(directory, settings);
         Files.writeString(broker.clientConfigFile(), settings.toYaml());
@@ -126,6 +126,6 @@ public final class TestBroker implements AutoCloseable {
     private CommandProcess launch() throws IOException {
         ConfigLoader own = settings.copy().tls(issue(directory, PeerRole.BROKER, "broker"), "test");
         return CommandProcess.role(
-                directory, "broker", RoleKind.BROKER, own, CommandProcess.SHORT_LIVED);
+                directory, "broker", RoleKind.BROKER, own, TestInstallation.SHORT_LIVED);
     }
 }

@@ -2,10 +2,10 @@ package io.cyxcloud.testkit.cluster;
 
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.placement.client.ClusterView;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.config.ConfigLoader;
-import io.cyxcloud.server.pki.RootCredentials;
-import io.cyxcloud.server.pki.SecretsDirectory;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.runtime.pki.SecretsDirectory;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.Closeable;
 import java.io.IOException;
@@ -51,12 +51,11 @@ public abstract sealed class TestCluster implements Closeable
         return new ConfigLoader()
                 .flags(
                         List.of(
-                                "node.capacity=4GiB",
+                                "disk.capacity=4GiB",
                                 "kafka.waitMax=3m",
                                 // Features must work across partitions, although a server starts
                                 // with one.
-                                "kafka.objectPartitions=4",
-                                "kafka.chunkPartitions=4",
+                                "kafka.partitions=4",
                                 // Bodies stay where a test put them, unless it deletes from a pack.
                                 "ingest.packAfter=1d",
                                 // The only shards are those that a test writes.
@@ -134,7 +133,7 @@ public abstract sealed class TestCluster implements Closeable
     /** Waits until the cluster map has exactly {@code count} healthy nodes. */
     public void awaitHealthy(int count) {
         try (ClusterView view = new ClusterView(kafka())) {
-            Awaitility.await("healthy nodes")
+            Awaitility.await("healthy disks")
                     .atMost(MEMBERSHIP_TIMEOUT)
                     .until(() -> view.map().healthyCount() == count);
         }

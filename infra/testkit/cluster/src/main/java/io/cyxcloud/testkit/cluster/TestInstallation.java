@@ -1,45 +1,112 @@
 package io.cyxcloud.testkit.cluster;
 
-import java.io.File;
+import static org.awaitility.Awaitility.await;
+
+import io.cyxcloud.runtime.config.ConfigKey;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.jar.Attributes;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * The layout of an unpacked distribution over the test's JDK and class path. Commands then run with
- * the launcher's real JVM flags, and without a build.
+ * An unpacked distribution of the jars that {@code infra/dist} has assembled, on the test's JDK.
+ * Commands run with the launcher's real JVM flags and class archives, and without a build.
+ * Thread-safe.
  */
 public final class TestInstallation {
+    /**
+     * JVM flags for a process that does not live long enough for optimizing compilation to pay off.
+     */
+    public static final List<String> SHORT_LIVED =
+            List.of(
+                    "-XX:TieredStopAtLevel=1",
+                    "-XX:+UnlockDiagnosticVMOptions",
+                    "-XX:-BytecodeVerificationRemote");
+
+    private static final Path HOME = Path.of("target/installation").toAbsolutePath();
+    private static final Path LAUNCHER = HOME.resolve("cyxcloud");
+    private static final Path ARCHIVES = HOME.resolve("archives");
+
+    private static boolean isInstalled;
+
     private TestInstallation() {}
 
-    /** Creates the installation in a new directory, and returns the path of its launcher. */
-    public static Path create(Path directory) throws IOException {
-        Path lib = Files.createDirectories(directory.resolve("lib"));
-        Files.createSymbolicLink(
-                directory.resolve("runtime"), Path.of(System.getProperty("java.home")));
-        Manifest manifest = new Manifest();
-        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        manifest.getMainAttributes()
-                .put(
-                        Attributes.Name.CLASS_PATH,
-                        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                                .map(entry -> Path.of(entry).toAbsolutePath().toUri().toString())
-                                .collect(Collectors.joining(" ")));
-        new JarOutputStream(Files.newOutputStream(lib.resolve("classes.jar")), manifest).close();
-        return Files.copy(
-                launcher(), directory.resolve("cyxcloud"), StandardCopyOption.COPY_ATTRIBUTES);
+    /**
+     * Returns the path of the launcher. With {@code -Dtest.archive=true}, the first call also
+     * creates the server's class archive, which pays off after about ten starts.
+     */
+    private static synchronized String launcher() throws IOException {
+        if (!isInstalled) {
+            Path checkout = checkout();
+            Files.createDirectories(ARCHIVES);
+            link("runtime", Path.of(System.getProperty("java.home")));
+            link("lib", checkout.resolve("infra/dist/target/dist/lib").toRealPath());
+            Files.copy(
+                    checkout.resolve("cyxcloud"),
+                    LAUNCHER,
+                    StandardCopyOption.COPY_ATTRIBUTES,
+                    StandardCopyOption.REPLACE_EXISTING);
+            isInstalled = true;
+            if (Boolean.getBoolean("test.archive")) {
+                createArchive();
+            }
+        }
+        return LAUNCHER.toString();
     }
 
-    private static Path launcher() throws IOException {
+    /**
+     * Prepares a command that inherits no settings from the environment.
+     *
+     * @param wrapper a command that replaces itself with the launcher, or an empty list
+     */
+    static ProcessBuilder command(
+            List<String> wrapper, List<String> javaFlags, List<String> arguments)
+            throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(wrapper));
+        builder.command().add(launcher());
+        builder.command().addAll(arguments);
+        builder.environment().keySet().removeIf(ConfigKey::isEnvironmentVariable);
+        builder.environment().put("CACHE_DIRECTORY", ARCHIVES.toString());
+        builder.environment().put("CYXCLOUD_JAVA_OPTS", String.join(" ", javaFlags));
+        return builder;
+    }
+
+    /** The launcher would write it at the lowest priority, while the tests keep all cores busy. */
+    private static void createArchive() throws IOException {
+        Path directory = Files.createTempDirectory("cyx-archive");
+        try (TestServer server = new TestServer(directory);
+                TestBucketClient objects = server.client("first")) {
+            server.addDisks(1);
+            server.start(server.loopbackOptions());
+            server.awaitReady();
+            objects.createBucket();
+            objects.put("object", 100_000);
+            var _ = objects.get("object");
+            server.stop();
+            await("the server's class archive")
+                    .atMost(TestServer.WAIT_MAX)
+                    .until(() -> {
+                        try (var files = Files.newDirectoryStream(ARCHIVES, "server-*.jsa")) {
+                            return files.iterator().hasNext();
+                        }
+                    });
+        } finally {
+            DirectoryTree.delete(directory);
+        }
+    }
+
+    private static void link(String name, Path target) throws IOException {
+        Files.deleteIfExists(HOME.resolve(name));
+        Files.createSymbolicLink(HOME.resolve(name), target);
+    }
+
+    private static Path checkout() throws IOException {
         for (Path at = Path.of("").toAbsolutePath(); at != null; at = at.getParent()) {
             if (Files.isRegularFile(at.resolve("cyxcloud"))) {
-                return at.resolve("cyxcloud");
+                return at;
             }
         }
         throw new IOException("the test must run inside the source tree");

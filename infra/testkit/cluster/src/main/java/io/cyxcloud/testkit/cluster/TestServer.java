@@ -3,12 +3,13 @@ package io.cyxcloud.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.cyxcloud.server.config.ConfigKey;
-import io.cyxcloud.server.machine.run.LocalServer;
-import io.cyxcloud.server.pki.RootCredentials;
-import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.machine.core.PortBlock;
+import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.runtime.process.DirectoryTree;
+import io.cyxcloud.server.machine.LocalServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
 /**
  * One machine of a test: its disks, and the {@code cyxcloud server} process that runs on them. It
@@ -37,13 +40,6 @@ public final class TestServer implements AutoCloseable {
 
     private static final int OUTPUT_SHOWN_MAX = 8_000;
 
-    /** The logging configuration of the tests would write to a command's standard output. */
-    private static final List<String> COMMAND_FLAGS =
-            List.of(
-                    "-Dlogback.configurationFile=logback.xml",
-                    "-XX:+UnlockDiagnosticVMOptions",
-                    "-XX:-BytecodeVerificationRemote");
-
     /**
      * The outcome of a command.
      *
@@ -52,7 +48,8 @@ public final class TestServer implements AutoCloseable {
      */
     public record Result(int exitCode, String output, String errors) {}
 
-    private final List<String> launcher;
+    private final List<String> wrapper;
+    private final int loopbackPort = TestPorts.next(1 + PortBlock.SIZE);
     private final List<String> javaFlags;
     private final Path directory;
     private final List<Path> disks = new ArrayList<>();
@@ -63,19 +60,47 @@ public final class TestServer implements AutoCloseable {
     /**
      * Creates a machine without disks.
      *
-     * @param launcher the command line up to the subcommand, including wrappers that replace
-     *     themselves with it, such as {@code ip netns exec NAME}
+     * @param wrapper a command that replaces itself with the launcher, such as {@code ip netns exec
+     *     NAME}
      * @param javaFlags additional flags for the server's JVM
      * @param directory receives the disks, the run directory and the output
      */
-    public TestServer(List<String> launcher, List<String> javaFlags, Path directory)
+    public TestServer(List<String> wrapper, List<String> javaFlags, Path directory)
             throws IOException {
-        this.launcher = List.copyOf(launcher);
+        this.wrapper = List.copyOf(wrapper);
         this.javaFlags = List.copyOf(javaFlags);
         this.directory = Files.createDirectories(directory);
         Files.createDirectories(
                 directory.resolve("run"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    /** Creates a machine for {@link #loopbackOptions}, whose processes are short-lived. */
+    public TestServer(Path directory) throws IOException {
+        this(List.of(), TestInstallation.SHORT_LIVED, directory);
+    }
+
+    /** Returns the options with which the server listens on free loopback ports. */
+    public List<String> loopbackOptions() {
+        return List.of(
+                "--address=127.0.0.1",
+                "--port=" + loopbackPort,
+                "--set=machine.port=" + (loopbackPort + 1));
+    }
+
+    /**
+     * Returns a retrying client for a server with {@link #loopbackOptions}. The caller must close
+     * it.
+     */
+    public TestBucketClient client(String bucket) {
+        return client(URI.create("http://127.0.0.1:" + loopbackPort), bucket, 10);
+    }
+
+    /** Returns a client with the credentials of {@link #ROOT}. The caller must close it. */
+    public static TestBucketClient client(URI endpoint, String bucket, int attemptsMax) {
+        var keys = AwsBasicCredentials.create(ROOT.accessKey(), ROOT.secret());
+        return new TestBucketClient(
+                endpoint, StaticCredentialsProvider.create(keys), bucket, attemptsMax);
     }
 
     /** Prints a line of progress with the time, for comparison with the servers' logs. */
@@ -174,7 +199,7 @@ public final class TestServer implements AutoCloseable {
         Path output = directory.resolve("command.out");
         Path errors = directory.resolve("command.err");
         Process command =
-                builder(List.of(arguments), COMMAND_FLAGS)
+                builder(List.of(arguments), TestInstallation.SHORT_LIVED)
                         .redirectOutput(output.toFile())
                         .redirectError(errors.toFile())
                         .start();
@@ -227,15 +252,12 @@ public final class TestServer implements AutoCloseable {
         return String.valueOf(directory.getFileName());
     }
 
-    private ProcessBuilder builder(List<String> arguments, List<String> flags) {
-        List<String> command = new ArrayList<>(launcher);
-        command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
-        builder.environment().keySet().removeIf(ConfigKey::isEnvironmentVariable);
+    private ProcessBuilder builder(List<String> arguments, List<String> flags) throws IOException {
+        ProcessBuilder builder =
+                TestInstallation.command(wrapper, flags, arguments).directory(directory.toFile());
         builder.environment().remove("RUNTIME_DIRECTORY");
         builder.environment().put("XDG_RUNTIME_DIR", directory.resolve("run").toString());
-        // A class archive cannot hold the class directories of a test.
-        builder.environment().put("CYXCLOUD_JAVA_OPTS", "-Xshare:auto " + String.join(" ", flags));
+
         return builder;
     }
 

@@ -25,8 +25,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
@@ -271,9 +269,7 @@ public final class VerifiedLoad implements AutoCloseable {
     }
 
     private TestBucketClient connect(URI endpoint) {
-        var keys =
-                AwsBasicCredentials.create(TestServer.ROOT.accessKey(), TestServer.ROOT.secret());
-        return new TestBucketClient(endpoint, StaticCredentialsProvider.create(keys), bucket, 1);
+        return TestServer.client(endpoint, bucket, 1);
     }
 
     private CompletableFuture<Boolean> putOnce(TestBucketClient s3, Stored object, byte[] content) {

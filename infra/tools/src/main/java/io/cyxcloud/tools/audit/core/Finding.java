@@ -32,7 +32,7 @@ public record Finding(
     }
 
     public static Finding ofNode(NodeId node, String detail) {
-        return new Finding(FindingKind.NODE_UNRESPONSIVE, null, null, -1, node, detail);
+        return new Finding(FindingKind.DISK_UNRESPONSIVE, null, null, -1, node, detail);
     }
 
     /** Returns the same finding for another reference to the chunk. */

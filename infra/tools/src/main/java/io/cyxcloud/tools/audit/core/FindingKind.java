@@ -8,11 +8,11 @@ public enum FindingKind {
     INCOMPLETE("some shards are unavailable"),
     MISPLACED("shard placement violates the storage class"),
     OUTSIDE_REGION("shards are outside the bucket's region"),
-    SHARD_ABSENT("the shard is in metadata but not on the node"),
-    SHARD_UNCOUNTED("the shard is on the node but not counted in metadata"),
+    SHARD_ABSENT("the shard is in metadata but not on the disk"),
+    SHARD_UNCOUNTED("the shard is on the disk but not counted in metadata"),
     SHARD_WRONG_SIZE("the shard's length does not match its chunk"),
     SHARD_CORRUPT("the shard is corrupt"),
-    NODE_UNRESPONSIVE("the node did not respond, so its shards were not checked");
+    DISK_UNRESPONSIVE("the disk did not respond, so its shards were not checked");
 
     private final String text;
 

@@ -2,6 +2,7 @@ package io.cyxcloud.tools.salvage.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.StreamLabel;
 import io.cyxcloud.events.object.StreamOrigin;
@@ -10,7 +11,6 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.WrappedKey;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class FoundObjectTest {
     private static FoundStream stream(
             int name, String key, @Nullable UploadId upload, int part, long atMs) {
         StreamOrigin origin =
-                new StreamOrigin("bucket", key, upload, part, Map.of(), Map.of(), Map.of(), null);
+                new StreamOrigin("bucket", key, upload, part, ObjectAttributes.DEFAULT);
         StreamLabel label = new StreamLabel(origin, "STANDARD", KEY, 100, 100, atMs);
         return new FoundStream(label.manifest(new StreamId(new UUID(0, name)), 0, 100), label);
     }

@@ -2,12 +2,12 @@ package io.cyxcloud.tools.salvage.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.WrappedKey;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class KnownVersionsTest {
@@ -40,7 +40,7 @@ class KnownVersionsTest {
     }
 
     private static FoundVersion found(String bucket, String key, int dataKey, long atMs) {
-        var origin = new StreamOrigin(bucket, key, null, 0, Map.of(), Map.of(), Map.of(), null);
+        var origin = StreamOrigin.of(bucket, key, ObjectAttributes.DEFAULT);
         return new FoundVersion(origin, body(dataKey, "first"), atMs);
     }
 

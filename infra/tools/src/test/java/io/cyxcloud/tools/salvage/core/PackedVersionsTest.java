@@ -2,6 +2,7 @@ package io.cyxcloud.tools.salvage.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.PackLabel;
 import io.cyxcloud.events.object.PackShape;
@@ -11,14 +12,13 @@ import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.WrappedKey;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class PackedVersionsTest {
     private static final StreamOrigin ORIGIN =
-            new StreamOrigin("bucket", "key", null, 0, Map.of(), Map.of(), Map.of(), null);
+            StreamOrigin.of("bucket", "key", ObjectAttributes.DEFAULT);
     private static final PackShape SHAPE =
             new PackShape("STANDARD", List.of(), RedundancyScheme.RS_10_4, 1_000, 1);
 

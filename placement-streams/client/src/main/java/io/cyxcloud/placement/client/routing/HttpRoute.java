@@ -1,12 +1,12 @@
 package io.cyxcloud.placement.client.routing;
 
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
-import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.NotOwnerResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnavailableResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,46 +1,48 @@
 package io.cyxcloud.placement.client.routing;
 
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataQuery.FindAlerts;
-import io.cyxcloud.events.query.MetadataQuery.FindAnnotations;
-import io.cyxcloud.events.query.MetadataQuery.FindBucket;
-import io.cyxcloud.events.query.MetadataQuery.FindBucketOutcome;
-import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
-import io.cyxcloud.events.query.MetadataQuery.FindChunkCounts;
-import io.cyxcloud.events.query.MetadataQuery.FindChunks;
-import io.cyxcloud.events.query.MetadataQuery.FindCloneSpace;
-import io.cyxcloud.events.query.MetadataQuery.FindClones;
-import io.cyxcloud.events.query.MetadataQuery.FindDigest;
-import io.cyxcloud.events.query.MetadataQuery.FindEntities;
-import io.cyxcloud.events.query.MetadataQuery.FindErasures;
-import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
-import io.cyxcloud.events.query.MetadataQuery.FindHistory;
-import io.cyxcloud.events.query.MetadataQuery.FindIdentityOutcome;
-import io.cyxcloud.events.query.MetadataQuery.FindKeyUses;
-import io.cyxcloud.events.query.MetadataQuery.FindObject;
-import io.cyxcloud.events.query.MetadataQuery.FindObjectAsOf;
-import io.cyxcloud.events.query.MetadataQuery.FindObjectCounts;
-import io.cyxcloud.events.query.MetadataQuery.FindObjectOutcome;
-import io.cyxcloud.events.query.MetadataQuery.FindOwners;
-import io.cyxcloud.events.query.MetadataQuery.FindParts;
-import io.cyxcloud.events.query.MetadataQuery.FindRemnants;
-import io.cyxcloud.events.query.MetadataQuery.FindSetting;
-import io.cyxcloud.events.query.MetadataQuery.FindSharedErasures;
-import io.cyxcloud.events.query.MetadataQuery.FindStoredSize;
-import io.cyxcloud.events.query.MetadataQuery.FindUnreplicated;
-import io.cyxcloud.events.query.MetadataQuery.FindUsers;
-import io.cyxcloud.events.query.MetadataQuery.ListClaims;
-import io.cyxcloud.events.query.MetadataQuery.ListObjects;
-import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
-import io.cyxcloud.events.query.MetadataQuery.ListUploads;
-import io.cyxcloud.events.query.MetadataQuery.ListVersions;
-import io.cyxcloud.events.query.MetadataQuery.ReencodingQuery;
-import io.cyxcloud.events.query.MetadataQuery.RelocationQuery;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.trace.TraceContext;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindAlerts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindAnnotations;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBucket;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBucketOutcome;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindChunkCounts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindChunks;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindCloneSpace;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDigest;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindEntities;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindErasures;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindHeldShards;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindHistory;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindIdentityOutcome;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindKeyUses;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindLastChange;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectCounts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectOutcome;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindOwners;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindParts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindSetting;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindSharedErasures;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindStoredSize;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindUsers;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListClaims;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListUploads;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListVersions;
+import io.cyxcloud.placement.api.query.MetadataQuery.ReencodingQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery.RelocationQuery;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.placement.protocol.QueryPeer;
 import io.cyxcloud.placement.protocol.QueryProtocol;
 import io.cyxcloud.placement.protocol.QueryTls;
@@ -134,6 +136,7 @@ final class InstanceClient implements AutoCloseable {
                     FindUnreplicated _,
                     FindKeyUses _,
                     FindBuckets _,
+                    FindJobs _,
                     FindUsers _,
                     FindEntities _,
                     FindErasures _,
@@ -150,6 +153,7 @@ final class InstanceClient implements AutoCloseable {
                     FindObjectAsOf _,
                     FindAlerts _,
                     FindHistory _,
+                    FindLastChange _,
                     FindStoredSize _,
                     FindObjectOutcome _,
                     FindBucket _,
@@ -283,7 +287,7 @@ final class InstanceClient implements AutoCloseable {
 
     private static boolean isPlacement(HttpClientRequest request) {
         return QueryPeer.of(request.connection())
-                .filter(peer -> peer.role().equals("placement"))
+                .filter(peer -> peer.role().equals("metadata"))
                 .isPresent();
     }
 
@@ -295,7 +299,7 @@ final class InstanceClient implements AutoCloseable {
         if (tls.isRevoked(request.connection()) || !isPlacement(request)) {
             var _ = request.connection().close();
             return Future.failedFuture(
-                    "the peer is not a placement instance, or its certificate is revoked");
+                    "the peer is not a metadata instance, or its certificate is revoked");
         }
         return Future.succeededFuture(request);
     }

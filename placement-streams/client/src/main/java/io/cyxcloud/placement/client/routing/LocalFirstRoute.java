@@ -1,11 +1,11 @@
 package io.cyxcloud.placement.client.routing;
 
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
 import io.cyxcloud.placement.api.LocalInstance;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.NotOwnerResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

@@ -1,11 +1,11 @@
 package io.cyxcloud.placement.client.routing;
 
 import io.cyxcloud.events.codec.UnreadableRecordException;
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataQuery.FindOwners;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.trace.TraceContext;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindOwners;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.placement.protocol.FrameWriter;
 import io.cyxcloud.placement.protocol.QueryFrames;
 import io.cyxcloud.placement.protocol.QueryProtocol;
@@ -187,7 +187,7 @@ final class MultiplexedQueryStream {
         opening = false;
         if (link.isRevoked(request) || !link.isPlacement(request)) {
             var _ = request.connection().close();
-            failStream("the peer is not a placement instance, or its certificate is revoked");
+            failStream("the peer is not a metadata instance, or its certificate is revoked");
             return;
         }
         open = request;

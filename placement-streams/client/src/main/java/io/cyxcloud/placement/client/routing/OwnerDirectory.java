@@ -1,12 +1,12 @@
 package io.cyxcloud.placement.client.routing;
 
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataQuery.FindOwners;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.OwnersResponse;
-import io.cyxcloud.events.query.MetadataTable;
-import io.cyxcloud.events.query.OwnedPartition;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindOwners;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.OwnersResponse;
+import io.cyxcloud.placement.api.query.MetadataTable;
+import io.cyxcloud.placement.api.query.OwnedPartition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -106,7 +106,7 @@ public final class RemoteArchive implements LogArchive, AutoCloseable {
     private Reply request(String target) throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + RETRIES_MAX.toNanos();
         while (true) {
-            String failure = "placement.query names no instance";
+            String failure = "metadata.query names no instance";
             int first = preferred;
             for (int i = 0; i < instances.size(); i++) {
                 int index = (first + i) % instances.size();

@@ -1,15 +1,15 @@
 package io.cyxcloud.placement.client.routing;
 
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
-import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
-import io.cyxcloud.events.query.MetadataResponse.OutOfHistoryResponse;
-import io.cyxcloud.events.query.MetadataResponse.OutcomeUnknownResponse;
-import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.OutOfHistoryException;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.InvalidQueryResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.NotOwnerResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.OutOfHistoryResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.OutcomeUnknownResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnavailableResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

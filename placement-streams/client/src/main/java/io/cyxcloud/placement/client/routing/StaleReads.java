@@ -1,11 +1,11 @@
 package io.cyxcloud.placement.client.routing;
 
 import io.cyxcloud.events.log.LogPosition;
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.MetadataRoute;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataResponse;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

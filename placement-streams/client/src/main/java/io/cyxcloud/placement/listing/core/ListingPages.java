@@ -1,12 +1,12 @@
 package io.cyxcloud.placement.listing.core;
 
-import io.cyxcloud.events.query.ListedObject;
-import io.cyxcloud.events.query.ListedUpload;
-import io.cyxcloud.events.query.ListedVersion;
-import io.cyxcloud.events.query.ObjectPage;
-import io.cyxcloud.events.query.UploadPage;
-import io.cyxcloud.events.query.VersionPage;
 import io.cyxcloud.events.value.UploadId;
+import io.cyxcloud.placement.api.query.ListedObject;
+import io.cyxcloud.placement.api.query.ListedUpload;
+import io.cyxcloud.placement.api.query.ListedVersion;
+import io.cyxcloud.placement.api.query.ObjectPage;
+import io.cyxcloud.placement.api.query.UploadPage;
+import io.cyxcloud.placement.api.query.VersionPage;
 import io.cyxcloud.placement.listing.core.Listing.Item;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,107 +1,54 @@
 package io.cyxcloud.placement.restore.core;
 
-import io.cyxcloud.events.query.ListedObject;
+import io.cyxcloud.placement.api.query.ListedObject;
+import io.cyxcloud.placement.api.query.ObjectPage;
 import io.cyxcloud.placement.listing.core.Listing;
-import java.util.Iterator;
-import java.util.NoSuchElementException;
-import java.util.function.BiPredicate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over the differences between two listings of a bucket in key order. The merge reads each
- * listing once and buffers one entry of each. An object that has been current since the past time
- * is not a change. Not thread-safe.
+ * A page of the differences between two listings of a bucket.
+ *
+ * @param changes in key order
+ * @param scannedCount the number of compared keys, changed or not
+ * @param next the key after which the comparison continues; null at the end
  */
-public final class ListingDiff implements Iterator<KeyChange> {
-    private final Iterator<ListedObject> past;
-    private final Iterator<ListedObject> present;
-    private final BiPredicate<ListedObject, ListedObject> isUnchanged;
-    private @Nullable ListedObject pastHead;
-    private @Nullable ListedObject presentHead;
-    private @Nullable KeyChange next;
-    private long scannedCount;
-
+public record ListingDiff(List<KeyChange> changes, int scannedCount, @Nullable String next) {
     /**
-     * Starts the comparison.
+     * Compares two pages that start at the same key, up to the earlier of their ends.
      *
-     * @param past the past listing, sorted by key
-     * @param present the current listing, sorted by key
-     * @param timeMs the log time of the past listing, Unix ms
+     * @param changesMax at least 1
      */
-    public ListingDiff(Iterator<ListedObject> past, Iterator<ListedObject> present, long timeMs) {
-        this(past, present, (_, now) -> now.sinceMs() <= timeMs);
-    }
-
-    /** Starts the comparison of a snapshot with its bucket, or with another snapshot of it. */
-    public ListingDiff(Iterator<ListedObject> past, Iterator<ListedObject> present) {
-        this(past, present, ListedObject::equals);
-    }
-
-    private ListingDiff(
-            Iterator<ListedObject> past,
-            Iterator<ListedObject> present,
-            BiPredicate<ListedObject, ListedObject> isUnchanged) {
-        this.past = past;
-        this.present = present;
-        this.isUnchanged = isUnchanged;
-        this.pastHead = nextOrNull(past);
-        this.presentHead = nextOrNull(present);
-    }
-
-    /** Returns the number of keys compared so far, changed or not. */
-    public long scannedCount() {
-        return scannedCount;
-    }
-
-    @Override
-    public boolean hasNext() {
-        while (next == null && (pastHead != null || presentHead != null)) {
-            next = step();
+    public static ListingDiff of(ObjectPage before, ObjectPage after, int changesMax) {
+        String end =
+                Stream.of(before, after)
+                        .filter(ObjectPage::truncated)
+                        .map(ObjectPage::nextStartAfter)
+                        .min(Listing::compareUtf8)
+                        .orElse(null);
+        NavigableMap<String, KeyChange> pairs = new TreeMap<>(Listing::compareUtf8);
+        before.entries().forEach(one -> pairs.put(one.key(), new KeyChange(one.key(), one, null)));
+        for (ListedObject one : after.entries()) {
+            pairs.compute(
+                    one.key(),
+                    (key, old) -> new KeyChange(key, old == null ? null : old.before(), one));
+        }
+        List<KeyChange> changes = new ArrayList<>();
+        int scannedCount = 0;
+        for (KeyChange pair : (end == null ? pairs : pairs.headMap(end, true)).values()) {
             scannedCount++;
+            if (!Objects.equals(pair.before(), pair.after())) {
+                changes.add(pair);
+            }
+            if (changes.size() == changesMax) {
+                return new ListingDiff(changes, scannedCount, pair.key());
+            }
         }
-        return next != null;
-    }
-
-    @Override
-    public KeyChange next() {
-        if (!hasNext() || next == null) {
-            throw new NoSuchElementException();
-        }
-        KeyChange change = next;
-        next = null;
-        return change;
-    }
-
-    /** Consumes one key and returns its change, or null if it is unchanged. */
-    private @Nullable KeyChange step() {
-        ListedObject pastEntry = pastHead;
-        ListedObject presentEntry = presentHead;
-        int order =
-                pastEntry == null
-                        ? 1
-                        : presentEntry == null
-                                ? -1
-                                : Listing.compareUtf8(pastEntry.key(), presentEntry.key());
-        if (order <= 0) {
-            pastHead = nextOrNull(past);
-        }
-        if (order >= 0) {
-            presentHead = nextOrNull(present);
-        }
-        if (pastEntry != null && order < 0) {
-            return new KeyChange.Deleted(pastEntry);
-        }
-        if (presentEntry != null && order > 0) {
-            return new KeyChange.Added(presentEntry);
-        }
-        return pastEntry == null
-                        || presentEntry == null
-                        || isUnchanged.test(pastEntry, presentEntry)
-                ? null
-                : new KeyChange.Overwritten(pastEntry, presentEntry);
-    }
-
-    private static @Nullable ListedObject nextOrNull(Iterator<ListedObject> listing) {
-        return listing.hasNext() ? listing.next() : null;
+        return new ListingDiff(changes, scannedCount, end);
     }
 }

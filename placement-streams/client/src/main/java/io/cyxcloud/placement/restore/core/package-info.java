@@ -1,4 +1,4 @@
-/** Computes the changes that restore a bucket to an earlier time. Pure. */
+/** Compares the listings of a bucket at two points. Pure. */
 @NullMarked
 package io.cyxcloud.placement.restore.core;
 

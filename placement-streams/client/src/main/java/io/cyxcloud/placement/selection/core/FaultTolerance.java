@@ -13,8 +13,8 @@ import java.util.List;
  * The failures that a fully redundant chunk of a storage class tolerates under the worst placement
  * that the rules allow. It is computed from the cluster map.
  *
- * @param nodes the number of arbitrary nodes that may be lost; 0 if the class cannot be placed
- * @param hosts the number of arbitrary hosts that may be lost
+ * @param disks the number of arbitrary disks that may be lost; 0 if the class cannot be placed
+ * @param machines the number of arbitrary machines that may be lost
  * @param racks the number of arbitrary racks that may be lost
  * @param datacenters the number of arbitrary datacenters that may be lost
  * @param rackShardsMax the maximum number of a chunk's shards in one rack
@@ -22,8 +22,8 @@ import java.util.List;
  * @param rejectionReason why the class cannot be placed; empty if it can
  */
 public record FaultTolerance(
-        int nodes,
-        int hosts,
+        int disks,
+        int machines,
         int racks,
         int datacenters,
         int rackShardsMax,
@@ -73,8 +73,8 @@ public record FaultTolerance(
         return switch (kind) {
             case DATACENTER -> datacenters;
             case RACK -> racks;
-            case HOST -> hosts;
-            case DISK -> nodes;
+            case HOST -> machines;
+            case DISK -> disks;
         };
     }
 

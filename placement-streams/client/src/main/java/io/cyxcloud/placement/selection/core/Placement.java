@@ -117,7 +117,7 @@ public final class Placement {
         int slots = nodes.slots(limits);
         return slots >= total
                 ? ""
-                : "%s needs %d nodes: the %d members can hold only %d shards of a chunk"
+                : "%s needs %d disks: the %d members can hold only %d shards of a chunk"
                         .formatted(storageClass.label(), total, nodes.nodes().size(), slots);
     }
 

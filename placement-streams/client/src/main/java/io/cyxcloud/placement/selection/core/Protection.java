@@ -123,7 +123,12 @@ public record Protection(
 
     /** Returns text such as {@code 2 disks}. */
     public static String counted(int count, FailureDomain kind) {
-        return count + " " + kind.name().toLowerCase(Locale.ROOT) + (count == 1 ? "" : "s");
+        return count + " " + noun(kind) + (count == 1 ? "" : "s");
+    }
+
+    /** Returns the users' term for a failure domain. */
+    public static String noun(FailureDomain kind) {
+        return kind == FailureDomain.HOST ? "machine" : kind.name().toLowerCase(Locale.ROOT);
     }
 
     /** Writers exceed the limits of racks and datacenters if they must, but not that of hosts. */

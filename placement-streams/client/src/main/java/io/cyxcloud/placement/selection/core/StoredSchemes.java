@@ -1,9 +1,9 @@
 package io.cyxcloud.placement.selection.core;
 
-import io.cyxcloud.events.query.ChunkCoding;
-import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.placement.api.query.ChunkCoding;
+import io.cyxcloud.placement.api.query.ChunkCount;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -2,13 +2,13 @@ package io.cyxcloud.placement.client.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.OwnersResponse;
-import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
-import io.cyxcloud.events.query.MetadataTable;
-import io.cyxcloud.events.query.OwnedPartition;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.OwnersResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnavailableResponse;
+import io.cyxcloud.placement.api.query.MetadataTable;
+import io.cyxcloud.placement.api.query.OwnedPartition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,12 @@ package io.cyxcloud.placement.restore.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.query.ListedObject;
+import io.cyxcloud.placement.api.query.ListedObject;
+import io.cyxcloud.placement.api.query.ObjectPage;
 import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.testkit.Seeds;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -15,17 +16,22 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class ListingDiffTest {
-    private static final long THEN_MS = 100;
 
     private static ListedObject object(String key, long sinceMs) {
         return new ListedObject(key, 1, "etag", sinceMs, "STANDARD", sinceMs);
     }
 
     private static List<KeyChange> changes(List<ListedObject> past, List<ListedObject> present) {
-        List<KeyChange> changes = new ArrayList<>();
-        new ListingDiff(past.iterator(), present.iterator(), THEN_MS)
-                .forEachRemaining(changes::add);
-        return changes;
+        return ListingDiff.of(page(past, "", 10), page(present, "", 10), 10).changes();
+    }
+
+    private static ObjectPage page(Collection<ListedObject> all, String after, int keysMax) {
+        List<ListedObject> rest =
+                all.stream().filter(one -> Listing.compareUtf8(one.key(), after) > 0).toList();
+        return rest.size() <= keysMax
+                ? new ObjectPage(rest, List.of(), false, "")
+                : new ObjectPage(
+                        rest.subList(0, keysMax), List.of(), true, rest.get(keysMax - 1).key());
     }
 
     @Test
@@ -36,17 +42,14 @@ class ListingDiffTest {
                                 List.of(object("a", 1), unchanged, object("c", 2)),
                                 List.of(unchanged, object("c", 101), object("d", 102))))
                 .containsExactly(
-                        new KeyChange.Deleted(object("a", 1)),
-                        new KeyChange.Overwritten(object("c", 2), object("c", 101)),
-                        new KeyChange.Added(object("d", 102)));
+                        new KeyChange("a", object("a", 1), null),
+                        new KeyChange("c", object("c", 2), object("c", 101)),
+                        new KeyChange("d", null, object("d", 102)));
     }
 
     @Test
     void emptyListingsHaveNoChanges() {
-        Iterator<KeyChange> none =
-                new ListingDiff(
-                        List.<ListedObject>of().iterator(), List.<ListedObject>of().iterator(), 1);
-        assertThat(none.hasNext()).isFalse();
+        assertThat(changes(List.of(), List.of())).isEmpty();
     }
 
     /** Keys beyond the Basic Multilingual Plane sort by code point, not by char. */
@@ -80,20 +83,24 @@ class ListingDiffTest {
             for (String key : keys) {
                 ListedObject then = past.get(key);
                 ListedObject now = present.get(key);
-                if (then != null && now == null) {
-                    expected.add(new KeyChange.Deleted(then));
-                } else if (then == null && now != null) {
-                    expected.add(new KeyChange.Added(now));
-                } else if (then != null && now != null && now.sinceMs() > THEN_MS) {
-                    expected.add(new KeyChange.Overwritten(then, now));
+                if (then == null || now == null || now.sinceMs() != then.sinceMs()) {
+                    expected.add(new KeyChange(key, then, now));
                 }
             }
-            ListingDiff changes =
-                    new ListingDiff(past.values().iterator(), present.values().iterator(), THEN_MS);
             List<KeyChange> found = new ArrayList<>();
-            changes.forEachRemaining(found::add);
+            int scannedCount = 0;
+            for (String after = ""; after != null; ) {
+                ListingDiff diff =
+                        ListingDiff.of(
+                                page(past.values(), after, random.nextInt(1, 9)),
+                                page(present.values(), after, random.nextInt(1, 9)),
+                                random.nextInt(1, 9));
+                found.addAll(diff.changes());
+                scannedCount += diff.scannedCount();
+                after = diff.next();
+            }
             assertThat(found).as("-Dseed=%d, round %d", seed, round).isEqualTo(expected);
-            assertThat(changes.scannedCount()).isEqualTo(keys.size());
+            assertThat(scannedCount).isEqualTo(keys.size());
         }
     }
 

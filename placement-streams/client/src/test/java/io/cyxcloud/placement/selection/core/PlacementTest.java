@@ -190,7 +190,7 @@ class PlacementTest {
         }
         StorageClass large = StorageClass.STANDARD.within(List.of("dc0", "dc1"));
         String rejection =
-                "STANDARD@dc0+dc1 needs 14 nodes: the 10 members can hold only 10 shards of a"
+                "STANDARD@dc0+dc1 needs 14 disks: the 10 members can hold only 10 shards of a"
                         + " chunk";
         assertThat(Placement.over(map).choose(chunk(), large))
                 .isEqualTo(new TooFewNodes(rejection));
@@ -221,7 +221,7 @@ class PlacementTest {
                         FaultTolerance.of(map(datacenters(5, 5, 5)), StorageClass.LOCAL)
                                 .rejectionReason())
                 .isEqualTo(
-                        "LOCAL needs 16 nodes: the 15 members can hold only 15 shards of a chunk");
+                        "LOCAL needs 16 disks: the 15 members can hold only 15 shards of a chunk");
     }
 
     @Test
@@ -275,12 +275,14 @@ class PlacementTest {
         List<NodeInfo> before = weighted();
         List<NodeInfo> after = new ArrayList<>(before);
         after.add(node(0, 1, 99, 150, NodeHealth.HEALTHY));
+        Placement larger = Placement.over(map(after));
+        Placement smaller = Placement.over(map(before));
         int moved = 0;
         int chunks = 5_000;
         for (int i = 0; i < chunks; i++) {
             ChunkId chunk = chunk();
-            Set<NodeId> now = ids(Placement.over(map(after)).choose(chunk, StorageClass.STANDARD));
-            now.removeAll(ids(Placement.over(map(before)).choose(chunk, StorageClass.STANDARD)));
+            Set<NodeId> now = ids(larger.choose(chunk, StorageClass.STANDARD));
+            now.removeAll(ids(smaller.choose(chunk, StorageClass.STANDARD)));
             moved += now.size();
         }
         double fraction = moved / (chunks * 14.0);

@@ -113,7 +113,7 @@ class StandardClassTest {
     @Test
     void describesTheCluster() {
         assertThat(Protection.of(map(hosts(2, 2, 2))).lines())
-                .containsExactly("STANDARD is RS(3,3) on 6 disks of 3 hosts: 3.0 TiB usable.");
+                .containsExactly("STANDARD is RS(3,3) on 6 disks of 3 machines: 3.0 TiB usable.");
         assertThat(Protection.of(ClusterMap.EMPTY).lines())
                 .containsExactly("There are no disks yet.");
     }

@@ -8,6 +8,7 @@ import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionCancelled;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionStarted;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesAnnounced;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesChanged;
+import io.cyxcloud.events.bucket.BucketEvent.JobChanged;
 import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
@@ -53,7 +54,8 @@ final class BucketRows {
             case BucketDeletionStarted _,
                     BucketDeletionCancelled _,
                     BucketConfigured _,
-                    BucketRulesAnnounced _ -> {}
+                    BucketRulesAnnounced _,
+                    JobChanged _ -> {}
         }
     }
 

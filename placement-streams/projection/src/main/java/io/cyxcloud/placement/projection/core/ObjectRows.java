@@ -121,7 +121,7 @@ final class ObjectRows {
                             Tables.UPLOAD_ID.is(started.upload().value()),
                             Tables.BUCKET_ID.is(started.bucket().value()),
                             Tables.KEY.is(started.key()),
-                            Tables.STORAGE_CLASS.is(started.template().storageClass()),
+                            Tables.STORAGE_CLASS.is(started.template().attributes().storageClass()),
                             Tables.STARTED_AT.is(started.atMs()));
             case PartCommitted committed ->
                     out.put(
@@ -157,14 +157,15 @@ final class ObjectRows {
                 Tables.SIZE_BYTES.is(version.sizeBytes()),
                 Tables.ETAG.is(version.etag()),
                 Tables.MODIFIED_AT.is(version.modifiedMs()),
-                Tables.STORAGE_CLASS.is(version.storageClass()),
-                Tables.CONTENT_TYPE.is(version.headers().get("content-type")),
-                Tables.OWNER_ID.is(owner(version.acl())),
-                Tables.USER_METADATA.is(known(version.userMetadata(), at)),
-                Tables.TAGS.is(known(version.tags(), at)),
-                Tables.RETAINED_UNTIL.is(until(version.retention(), version.modifiedMs())),
-                Tables.EVENT_HOLD.is(isHeld(version.retention())),
-                Tables.LEGAL_HOLD.is(version.legalHold()),
+                Tables.STORAGE_CLASS.is(version.attributes().storageClass()),
+                Tables.CONTENT_TYPE.is(version.attributes().headers().get("content-type")),
+                Tables.OWNER_ID.is(owner(version.attributes().acl())),
+                Tables.USER_METADATA.is(known(version.attributes().userMetadata(), at)),
+                Tables.TAGS.is(known(version.attributes().tags(), at)),
+                Tables.RETAINED_UNTIL.is(
+                        until(version.attributes().retention(), version.modifiedMs())),
+                Tables.EVENT_HOLD.is(isHeld(version.attributes().retention())),
+                Tables.LEGAL_HOLD.is(version.attributes().legalHold()),
                 Tables.STREAMS.is(streams(version.body())),
                 Tables.PRINCIPAL.is(event.origin().principal()),
                 Tables.SOURCE_ADDRESS.is(event.origin().sourceAddress()),

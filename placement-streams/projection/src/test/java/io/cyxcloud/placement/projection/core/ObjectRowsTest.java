@@ -2,17 +2,21 @@ package io.cyxcloud.placement.projection.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
+import io.cyxcloud.events.object.ObjectContent;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.PackShape;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
@@ -21,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests the row changes of relocations, without a database. */
@@ -33,11 +38,13 @@ class ObjectRowsTest {
 
     @Test
     void aRelocationChangesOnlyTheStreamsOfItsVersion() {
-        var expected = new HashMap<>(changes(committed()).getFirst().values());
+        var expected =
+                new HashMap<Column<?>, @Nullable Object>(changes(committed()).getFirst().values());
         expected.put(Tables.STREAMS, List.of(PACK));
 
-        assertThat(changes(committed(), relocated(false)))
-                .containsExactly(new RowChange(RowChange.Kind.PUT, expected));
+        List<RowChange> merged = changes(committed(), relocated(false));
+        assertThat(merged).extracting(RowChange::kind).containsExactly(RowChange.Kind.PUT);
+        assertThat((Object) merged.getFirst().values()).isEqualTo(expected);
         assertThat(changes(relocated(false)))
                 .extracting(RowChange::kind)
                 .containsExactly(RowChange.Kind.UPDATE);
@@ -47,7 +54,12 @@ class ObjectRowsTest {
     void aTransitionChangesTheClass() {
         var moved =
                 new ObjectEvent.ObjectTransitioned(
-                        BUCKET, ((ObjectCommitted) committed()).key(), VERSION, 0, "GLACIER");
+                        BUCKET,
+                        ((ObjectCommitted) committed()).key(),
+                        VERSION,
+                        0,
+                        "GLACIER",
+                        RequestOrigin.UNKNOWN);
         assertThat(changes(committed(), moved).getFirst().values())
                 .containsEntry(Tables.STORAGE_CLASS, "GLACIER");
     }
@@ -60,23 +72,27 @@ class ObjectRowsTest {
     private static ObjectEvent committed() {
         var version =
                 new ObjectVersion(
-                        VERSION,
-                        1,
-                        "etag",
-                        1_000,
-                        "STANDARD",
-                        Map.of(),
-                        Map.of(),
-                        Map.of(),
-                        new Inline(KEY, Bytes.EMPTY, 1));
+                        new ObjectIdentity(VERSION, 1_000),
+                        ObjectContent.withoutParts(
+                                "etag", Map.of(), new Inline(KEY, Bytes.EMPTY, 1)),
+                        ObjectAttributes.DEFAULT);
         return new ObjectCommitted(
-                new CommandId(new UUID(0, 4)), BUCKET, "key", version, null, 0, true);
+                new CommandId(new UUID(0, 4)),
+                BUCKET,
+                "key",
+                version,
+                null,
+                0,
+                true,
+                RequestOrigin.UNKNOWN);
     }
 
     @Test
     void redactedTagsAreUnknownAndNotEmpty() {
         RowChanges out = new RowChanges();
-        var tagged = new ObjectEvent.ObjectTagged(BUCKET, "key", VERSION, 0, Map.of(), 1);
+        var tagged =
+                new ObjectEvent.ObjectTagged(
+                        BUCKET, "key", VERSION, 0, Map.of(), 1, RequestOrigin.UNKNOWN);
 
         ObjectRows.write(tagged, new RecordCoordinates(0, 0, 0, true), out);
 
@@ -89,7 +105,13 @@ class ObjectRowsTest {
         var shape = new PackShape("STANDARD", List.of(), RedundancyScheme.RS_10_4, 1_000, 1);
         var body = new Packed(new StreamId(PACK), 0, 0, 1, KEY, 1, shape);
         return new DataRelocated(
-                BUCKET, "key", removed ? new VersionId(new UUID(0, 5)) : VERSION, 0, removed, body);
+                BUCKET,
+                "key",
+                removed ? new VersionId(new UUID(0, 5)) : VERSION,
+                0,
+                removed,
+                body,
+                RequestOrigin.UNKNOWN);
     }
 
     private static List<RowChange> changes(ObjectEvent... events) {

@@ -8,6 +8,7 @@ import io.cyxcloud.events.bucket.BucketCommand.ConfirmBucketRules;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketCommand.FinishBucketDeletion;
 import io.cyxcloud.events.bucket.BucketCommand.ForExistingBucket;
+import io.cyxcloud.events.bucket.BucketCommand.SaveJob;
 import io.cyxcloud.events.bucket.BucketCommand.SetBucketVersioning;
 import io.cyxcloud.events.bucket.BucketCommand.SetObjectLock;
 import io.cyxcloud.events.bucket.BucketEvent;
@@ -22,15 +23,15 @@ import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.bucket.DefaultRetention;
-import io.cyxcloud.events.query.BucketReply;
-import io.cyxcloud.events.query.BucketReply.BucketDone;
-import io.cyxcloud.events.query.BucketReply.BucketRejected;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.state.BucketRow;
-import io.cyxcloud.events.state.BucketState.BucketDeleting;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.placement.api.query.BucketReply;
+import io.cyxcloud.placement.api.query.BucketReply.BucketDone;
+import io.cyxcloud.placement.api.query.BucketReply.BucketRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.BucketState.BucketDeleting;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.List;
 import java.util.Objects;
@@ -69,7 +70,8 @@ public final class BucketDecider {
                         ConfigureBucket _,
                         SetBucketVersioning _,
                         SetObjectLock _,
-                        ConfirmBucketRules _ ->
+                        ConfirmBucketRules _,
+                        SaveJob _ ->
                         rejected(Rejection.NO_SUCH_BUCKET, command.name());
             };
         }
@@ -82,6 +84,7 @@ public final class BucketDecider {
                     Rejection.NO_SUCH_BUCKET, command.name() + " now refers to a different bucket");
         }
         return switch (command) {
+            case SaveJob _ -> throw new IllegalArgumentException("JobDecider decides jobs");
             case CreateBucket _ -> rejected(Rejection.BUCKET_EXISTS, command.name());
             case ConfigureBucket configure -> configure(row, configure);
             case SetBucketVersioning set -> setVersioning(row, set);

@@ -8,13 +8,14 @@ import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionCancelled;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionStarted;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesAnnounced;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesChanged;
+import io.cyxcloud.events.bucket.BucketEvent.JobChanged;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketVersioning;
-import io.cyxcloud.events.state.BucketRow;
-import io.cyxcloud.events.state.BucketState;
-import io.cyxcloud.events.state.BucketState.BucketActive;
-import io.cyxcloud.events.state.BucketState.BucketDeleting;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.BucketState;
+import io.cyxcloud.placement.api.row.BucketState.BucketActive;
+import io.cyxcloud.placement.api.row.BucketState.BucketDeleting;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,7 @@ public final class BucketFold {
                                     new BucketActive(),
                                     cancelled.commandId()));
             case BucketDeleted _ -> Optional.empty();
+            case JobChanged _ -> Optional.ofNullable(row);
             case BucketConfigured configured -> {
                 BucketRow before = requireRow(row, event);
                 yield Optional.of(with(before, before.state(), configured.commandId()));

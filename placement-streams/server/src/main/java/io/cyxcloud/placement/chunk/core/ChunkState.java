@@ -1,9 +1,9 @@
 package io.cyxcloud.placement.chunk.core;
 
-import io.cyxcloud.events.state.ChunkRow;
-import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.row.ChunkRow;
+import io.cyxcloud.placement.row.StreamRow;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -18,7 +18,7 @@ import java.util.UUID;
  * a release whose command the log has lost. Either would delete live data, so it must reject the
  * watermark. Deletion is scheduled by watermarks and therefore stops.
  *
- * <p>After a log import, the events of the last commands may arrive twice. They count once.
+ * <p>After a recovery, the events of the last commands may arrive twice. They count once.
  *
  * @param offset the offset of the command that caused the newest event; -1 before the first
  * @param atMs log time of that command, Unix ms

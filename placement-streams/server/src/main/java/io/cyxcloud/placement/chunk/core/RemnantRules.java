@@ -1,9 +1,9 @@
 package io.cyxcloud.placement.chunk.core;
 
-import io.cyxcloud.events.query.RemnantKind;
-import io.cyxcloud.events.state.PackRow;
-import io.cyxcloud.events.state.StreamPhase;
-import io.cyxcloud.events.state.StreamRow;
+import io.cyxcloud.placement.api.query.RemnantKind;
+import io.cyxcloud.placement.row.PackRow;
+import io.cyxcloud.placement.row.StreamPhase;
+import io.cyxcloud.placement.row.StreamRow;
 import org.jspecify.annotations.Nullable;
 
 /**

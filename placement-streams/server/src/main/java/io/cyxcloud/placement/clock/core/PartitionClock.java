@@ -5,8 +5,8 @@ import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
-import io.cyxcloud.events.state.ClockJump;
-import io.cyxcloud.events.state.ClockRow;
+import io.cyxcloud.placement.row.ClockJump;
+import io.cyxcloud.placement.row.ClockRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -130,7 +130,7 @@ public record PartitionClock(long timeMs, ClockRow row) {
             return Optional.empty();
         }
         String message =
-                "the brokers' clock is %s %s log time: if that clock is wrong, correct it; if it is right, run 'cyxcloud clock confirm'"
+                "the brokers' clock is %s %s log time: if that clock is wrong, correct it; if it is right, run 'cyxcloud log confirm-clock'"
                         .formatted(
                                 rounded(Math.abs(row.offsetMs())),
                                 row.offsetMs() > 0 ? "ahead of" : "behind");

@@ -32,18 +32,16 @@ public final class SenderTime {
             case DeleteObject c when c.condition() instanceof WriteCondition.Imported -> c;
 
             case CommitObject c when c.version().modifiedMs() < oldestMs ->
-                    new CommitObject(
+                    c.withVersion(c.version().withModifiedMs(logMs));
+            case StartUpload c when c.atMs() < oldestMs ->
+                    new StartUpload(
                             c.commandId(),
                             c.bucket(),
                             c.key(),
-                            c.version().withModifiedMs(logMs),
-                            c.condition(),
-                            c.method(),
-                            c.restoredFromMs(),
-                            c.annotations());
-            case StartUpload c when c.atMs() < oldestMs ->
-                    new StartUpload(
-                            c.commandId(), c.bucket(), c.key(), c.upload(), c.template(), logMs);
+                            c.upload(),
+                            c.template(),
+                            logMs,
+                            c.origin());
             case CompleteUpload c when c.atMs() < oldestMs ->
                     new CompleteUpload(
                             c.commandId(),
@@ -54,7 +52,8 @@ public final class SenderTime {
                             c.parts(),
                             c.condition(),
                             logMs,
-                            c.checksum());
+                            c.checksum(),
+                            c.origin());
             // Deleting a named version keeps its time: both clocks must agree that a lock has
             // ended.
             case DeleteObject c when c.version() == null && c.atMs() < oldestMs ->
@@ -65,7 +64,8 @@ public final class SenderTime {
                             c.condition(),
                             logMs,
                             null,
-                            c.bypassGovernance());
+                            c.bypassGovernance(),
+                            c.origin());
             default -> command;
         };
     }

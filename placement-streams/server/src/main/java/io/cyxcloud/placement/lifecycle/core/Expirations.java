@@ -6,10 +6,10 @@ import io.cyxcloud.events.bucket.LifecycleRule.AfterDays;
 import io.cyxcloud.events.bucket.LifecycleRule.ExpiredDeleteMarkers;
 import io.cyxcloud.events.bucket.LifecycleRule.OnDate;
 import io.cyxcloud.events.object.ObjectVersion;
-import io.cyxcloud.events.query.Expiry;
-import io.cyxcloud.events.state.MarkerRow;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.VersionRow;
+import io.cyxcloud.placement.api.query.Expiry;
+import io.cyxcloud.placement.api.row.MarkerRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -133,7 +133,7 @@ public final class Expirations {
     }
 
     private static boolean matches(LifecycleRule rule, String key, ObjectVersion version) {
-        return rule.filter().matches(key, version.tags(), version.sizeBytes());
+        return rule.filter().matches(key, version.attributes().tags(), version.sizeBytes());
     }
 
     private static boolean anyEnabledRule(Lifecycle lifecycle, Predicate<LifecycleRule> predicate) {

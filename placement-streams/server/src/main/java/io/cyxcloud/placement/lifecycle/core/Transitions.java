@@ -8,7 +8,7 @@ import io.cyxcloud.events.bucket.LifecycleRule;
 import io.cyxcloud.events.bucket.LifecycleTransition;
 import io.cyxcloud.events.bucket.TransitionMinimum;
 import io.cyxcloud.events.object.ObjectVersion;
-import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -83,9 +83,10 @@ public final class Transitions {
         for (LifecycleRule rule : lifecycle.rules()) {
             for (LifecycleTransition action : actions.apply(rule)) {
                 if (rule.enabled()
-                        && action.canFollow(version.storageClass())
+                        && action.canFollow(version.attributes().storageClass())
                         && isDue.test(action)
-                        && rule.filter().matches(key, version.tags(), version.sizeBytes())
+                        && rule.filter()
+                                .matches(key, version.attributes().tags(), version.sizeBytes())
                         && version.sizeBytes() >= sizeBytesMin(lifecycle, rule.filter(), action)) {
                     due.add(action);
                 }

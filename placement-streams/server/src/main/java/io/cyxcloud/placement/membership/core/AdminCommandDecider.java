@@ -56,7 +56,7 @@ final class AdminCommandDecider {
         }
         if (found.isEmpty()) {
             return rejected(
-                    "there is no node %s; run 'cyxcloud node list' to see the members"
+                    "there is no disk %s; run 'cyxcloud machine disks' to see the members"
                             .formatted(command.node()));
         }
         NodeInfo node = found.get();
@@ -97,14 +97,14 @@ final class AdminCommandDecider {
         }
         if (node.hasAdminState(AdminStateKind.MAINTENANCE)) {
             return rejected(
-                    "%s is in maintenance: end that first ('cyxcloud node maintenance %s --end')"
+                    "%s is in maintenance: end that first ('cyxcloud machine maintenance %s --end')"
                             .formatted(node.id(), node.id()));
         }
         if (!node.health().isResponsive()) {
             return rejected(
                     "%s is not responding, so its shards cannot be copied: start it, or remove"
                                     .formatted(node.id())
-                            + " it once it has failed ('cyxcloud node remove %s')"
+                            + " it once it has failed ('cyxcloud machine remove %s')"
                                     .formatted(node.id()));
         }
         String rejection = capacityCheck.checkDrain(map, node, command.unusedClasses(), liveness);
@@ -118,7 +118,7 @@ final class AdminCommandDecider {
         NodeInfo successor = map.node(command.successor()).orElse(null);
         if (successor == null || command.successor().equals(node.id())) {
             return rejected(
-                    "there is no node %s to replace %s: start it first"
+                    "there is no disk %s to replace %s: start it first"
                             .formatted(command.successor(), node.id()));
         }
         if (command.successor().equals(node.successor())) {
@@ -126,7 +126,7 @@ final class AdminCommandDecider {
         }
         if (!successor.health().acceptsShards()) {
             return rejected(
-                    "%s does not accept shards; run 'cyxcloud node show %s' for the reason"
+                    "%s does not accept shards; run 'cyxcloud machine disks %s' for the reason"
                             .formatted(successor.id(), successor.id()));
         }
         return switch (node.health()) {
@@ -138,12 +138,12 @@ final class AdminCommandDecider {
                                     .formatted(node.id()));
             case MAINTENANCE ->
                     rejected(
-                            "%s is in maintenance: end that first ('cyxcloud node maintenance %s"
+                            "%s is in maintenance: end that first ('cyxcloud machine maintenance %s"
                                             .formatted(node.id(), node.id())
                                     + " --end')");
             case OFFLINE ->
                     rejected(
-                            "%s is offline and holds no needed shards; run 'cyxcloud node remove %s'"
+                            "%s is offline and holds no needed shards; run 'cyxcloud machine remove %s'"
                                     .formatted(node.id(), node.id()));
             case HEALTHY, DEGRADED, DRAINING -> {
                 String rejection =
@@ -173,7 +173,7 @@ final class AdminCommandDecider {
             ClusterMap map, NodeInfo node, StartMaintenance command, long nowMs) {
         if (node.isDraining() || node.hasAdminState(AdminStateKind.OFFLINE)) {
             return rejected(
-                    "%s is draining or offline; run 'cyxcloud node cancel-drain %s' first"
+                    "%s is draining or offline; run 'cyxcloud machine cancel-drain %s' first"
                             .formatted(node.id(), node.id()));
         }
         if (node.health() == NodeHealth.FAILED) {
@@ -193,7 +193,7 @@ final class AdminCommandDecider {
         }
         if (!node.hasAdminState(AdminStateKind.OFFLINE)) {
             return rejected(
-                    "%s is a member; run 'cyxcloud node drain %s' first, or stop the node if its data is lost"
+                    "%s is a member; run 'cyxcloud machine drain %s' first, or stop its process if its data is lost"
                             .formatted(node.id(), node.id()));
         }
         return liveness.isSilent(node.id())

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Measures a node's silence in the time during which other nodes were heard (D431). It outlives the
+ * Measures a node's silence in the time during which other nodes were heard. It outlives the
  * membership task, which an overloaded instance recreates after each timed-out transaction.
  * Thread-safe.
  */

@@ -69,7 +69,7 @@ public final class NodeFold {
                     adminState);
         }
         if (old == null) {
-            throw new IllegalStateException("event for a node that never joined: " + event);
+            throw new IllegalStateException("event for a disk that never joined: " + event);
         }
         AdminState adminState = adminStateAfter(old, event, epoch);
         NodeHealth health = effectiveHealth(adminState, observedHealth(old, event));

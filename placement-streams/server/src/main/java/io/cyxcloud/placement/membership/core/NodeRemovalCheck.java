@@ -54,7 +54,7 @@ final class NodeRemovalCheck {
                         .toList();
         ClusterMap remainingMap = new ClusterMap(map.epoch(), remaining);
         if (remaining.isEmpty()) {
-            return node.id() + " is the last node that can store data. Add a node first";
+            return node.id() + " is the last disk that can store data. Add a disk first";
         }
         ClusterMap members =
                 new ClusterMap(
@@ -71,7 +71,7 @@ final class NodeRemovalCheck {
                     && FaultTolerance.of(map, StandardClass.fit(map, storageClass))
                             .rejectionReason()
                             .isEmpty()) {
-                return "without %s, %s. Add a node first".formatted(node.id(), rejection)
+                return "without %s, %s. Add a disk first".formatted(node.id(), rejection)
                         + "; or, if nothing is stored as %s, pass --unused %s"
                                 .formatted(storageClass.label(), storageClass.label());
             }
@@ -98,10 +98,10 @@ final class NodeRemovalCheck {
                         .sum();
         return neededBytes <= freeBytes
                 ? ""
-                : "%s holds %d MiB including other draining nodes, but the remaining nodes can accept only %d MiB"
+                : "%s holds %d MiB including other draining disks, but the remaining disks can accept only %d MiB"
                                 .formatted(
                                         node.id(), neededBytes >> MIB_BITS, freeBytes >> MIB_BITS)
-                        + ". Add a node or delete data first";
+                        + ". Add a disk or delete data first";
     }
 
     /**
@@ -116,7 +116,7 @@ final class NodeRemovalCheck {
         long neededBytes = liveness.usedBytes(node);
         long freeBytes = freeBytes(successor, liveness);
         return neededBytes > freeBytes
-                ? "%s holds %d MiB, but %s can accept only %d MiB: choose a larger node, or drain %s"
+                ? "%s holds %d MiB, but %s can accept only %d MiB: choose a larger disk, or drain %s"
                         .formatted(
                                 node.id(),
                                 neededBytes >> MIB_BITS,
@@ -139,8 +139,8 @@ final class NodeRemovalCheck {
             StorageClass storageClass = StandardClass.fit(map, named);
             if (unavailable + 1 > storageClass.scheme().family().lossesSurvived()
                     && FaultTolerance.of(map, storageClass).rejectionReason().isEmpty()) {
-                return "%d other nodes are unavailable or in maintenance".formatted(unavailable)
-                        + ": without %s too, some %s objects might be unreadable. Wait until those nodes return"
+                return "%d other disks are unavailable or in maintenance".formatted(unavailable)
+                        + ": without %s too, some %s objects might be unreadable. Wait until those disks return"
                                 .formatted(node.id(), storageClass.label());
             }
         }
@@ -170,7 +170,7 @@ final class NodeRemovalCheck {
                                         after.scheme(),
                                         usableBytes >> MIB_BITS,
                                         dataBytes >> MIB_BITS)
-                        + ". Add a node or delete data first";
+                        + ". Add a disk or delete data first";
     }
 
     /** Returns the map as it was before the drains in progress, whose data has yet to move. */

@@ -93,7 +93,7 @@ final class SlowNodeDetector {
                         : latency.slowHeartbeats() >= CONSECUTIVE_HEARTBEATS
                                 && slowCount() <= Math.max(1, nodes.size() / NODES_PER_SLOW_NODE);
         return isSlow
-                ? "disk latency is %d ms, at least 10 times the median of the other nodes"
+                ? "disk latency is %d ms, at least 10 times the median of the other disks"
                         .formatted(latency.slowestUs() / 1_000)
                 : "";
     }

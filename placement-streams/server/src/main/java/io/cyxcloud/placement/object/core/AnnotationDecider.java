@@ -1,6 +1,9 @@
 package io.cyxcloud.placement.object.core;
 
+import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
+
 import io.cyxcloud.events.object.Annotation;
+import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.Encryption.CustomerKeyEncryption;
 import io.cyxcloud.events.object.ObjectCommand.DeleteAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
@@ -9,16 +12,19 @@ import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectVersion;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.state.AnnotationRow;
-import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.AnnotationRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -38,10 +44,8 @@ final class AnnotationDecider {
         if (old != null && old.id().equals(annotation.id())) {
             return Decision.reply(new ObjectAccepted(state.nameOf(row), false));
         }
-        if (!Objects.equals(row.version().encryption(), put.encryption())) {
-            return Decision.reply(
-                    new ObjectRejected(
-                            Rejection.PRECONDITION_FAILED, "the version has another key"));
+        if (!Objects.equals(row.version().attributes().encryption(), put.encryption())) {
+            return rejected(Rejection.PRECONDITION_FAILED, "the version has another key");
         }
         long atMs = Math.min(annotation.modifiedMs(), logMs);
         return check(row.version(), List.of(annotation))
@@ -70,25 +74,42 @@ final class AnnotationDecider {
 
     /** Commits a version together with the annotations that it starts with. */
     static Decision<ObjectEvent, ObjectReply> commit(
-            ObjectReply written, ObjectCommitted committed, List<Annotation> annotations) {
-        if (annotations.isEmpty()) {
+            ObjectReply written, ObjectCommitted committed, List<AnnotationRow> rows) {
+        if (rows.isEmpty()) {
             return Decision.of(written, committed);
         }
+        List<Annotation> annotations = rows.stream().map(AnnotationRow::annotation).toList();
         return checkCount(annotations.size())
                 .or(() -> check(committed.version(), annotations))
                 .map(Decision::<ObjectEvent, ObjectReply>reply)
-                .orElseGet(() ->
-                        Decision.of(
-                                written,
-                                committed,
-                                new AnnotationsChanged(
-                                        committed.bucket(),
-                                        committed.key(),
-                                        committed.version().id(),
-                                        committed.sequence(),
-                                        annotations,
-                                        List.of(),
-                                        sizeBytes(annotations))));
+                .orElseGet(() -> new Decision<>(events(committed, rows), written));
+    }
+
+    /**
+     * Returns the commit, followed by one event for each key that wraps some of the annotations.
+     */
+    private static List<ObjectEvent> events(ObjectCommitted committed, List<AnnotationRow> rows) {
+        Map<@Nullable Encryption, List<Annotation>> byKey = new LinkedHashMap<>();
+        for (AnnotationRow row : rows) {
+            byKey.computeIfAbsent(row.encryption(), _ -> new ArrayList<>()).add(row.annotation());
+        }
+        List<ObjectEvent> events = new ArrayList<>(List.of(committed));
+        long totalBytes = 0;
+        for (var group : byKey.entrySet()) {
+            totalBytes += sizeBytes(group.getValue());
+            events.add(
+                    new AnnotationsChanged(
+                            committed.bucket(),
+                            committed.key(),
+                            committed.version().id(),
+                            committed.sequence(),
+                            group.getValue(),
+                            group.getKey(),
+                            List.of(),
+                            totalBytes,
+                            committed.origin()));
+        }
+        return events;
     }
 
     private static Optional<ObjectRejected> checkCount(long count) {
@@ -101,7 +122,7 @@ final class AnnotationDecider {
 
     private static Optional<ObjectRejected> check(
             ObjectVersion version, List<Annotation> annotations) {
-        if (version.encryption() instanceof CustomerKeyEncryption) {
+        if (version.attributes().encryption() instanceof CustomerKeyEncryption) {
             return WritePreconditions.reject(
                     Rejection.INVALID_ARGUMENT,
                     "a version with a customer's key cannot be annotated");
@@ -139,8 +160,10 @@ final class AnnotationDecider {
                         row.id(),
                         row.sequence(),
                         written,
+                        row.version().attributes().encryption(),
                         old == null ? List.of() : List.of(old.id()),
-                        keptBytes + sizeBytes(written)));
+                        keptBytes + sizeBytes(written),
+                        command.origin()));
     }
 
     private static long sizeBytes(List<Annotation> annotations) {

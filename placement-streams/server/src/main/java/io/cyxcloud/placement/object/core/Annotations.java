@@ -1,10 +1,10 @@
 package io.cyxcloud.placement.object.core;
 
 import io.cyxcloud.events.object.ObjectVersion;
-import io.cyxcloud.events.query.StoredSize;
-import io.cyxcloud.events.state.AnnotationRow;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.row.AnnotationRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;

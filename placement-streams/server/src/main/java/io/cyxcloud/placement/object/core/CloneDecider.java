@@ -1,17 +1,18 @@
 package io.cyxcloud.placement.object.core;
 
+import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
+
 import io.cyxcloud.events.object.ObjectCommand.ChangeClone;
 import io.cyxcloud.events.object.ObjectCommand.CreateClone;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.CloneChanged;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.state.ClonesRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Clone;
 import io.cyxcloud.events.value.CloneState;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.row.ClonesRow;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.time.Instant;
 
@@ -20,7 +21,7 @@ import java.time.Instant;
  *
  * <p>Each partition pauses the source's writes from its cut until the creator has heard from all of
  * them. The cuts together are therefore the bucket's state at one instant, whatever the brokers'
- * clocks say (D410).
+ * clocks say.
  */
 public final class CloneDecider {
     /** All clones of a bucket are one row, which each of its writes consults. */
@@ -169,9 +170,5 @@ public final class CloneDecider {
 
     private static Decision<ObjectEvent, ObjectReply> gone() {
         return rejected(Rejection.NO_SUCH_BUCKET, "the snapshot or fork was deleted");
-    }
-
-    private static Decision<ObjectEvent, ObjectReply> rejected(Rejection reason, String detail) {
-        return Decision.reply(new ObjectRejected(reason, detail));
     }
 }

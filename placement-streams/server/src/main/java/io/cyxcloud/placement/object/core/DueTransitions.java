@@ -1,8 +1,8 @@
 package io.cyxcloud.placement.object.core;
 
 import io.cyxcloud.events.bucket.Lifecycle;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.VersionRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.lifecycle.core.Expirations;
 import io.cyxcloud.placement.lifecycle.core.Transitions;
 import java.util.List;

@@ -1,20 +1,22 @@
 package io.cyxcloud.placement.object.core;
 
+import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
+
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.state.AnnotationRow;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.RemovedRow;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.AnnotationRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.row.RemovedRow;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -68,7 +70,7 @@ public final class ErasureDecider {
         if (state.annotations().rows().size() > ROWS_MAX) {
             return rejected(
                     Rejection.INVALID_ARGUMENT,
-                    "the key has more than %,d annotations: erase some versions by their ids first"
+                    "the key has more than %,d annotations: purge some versions by their ids first"
                             .formatted(ROWS_MAX));
         }
         List<ObjectRow> live = liveObjects(state);
@@ -131,7 +133,12 @@ public final class ErasureDecider {
         for (ObjectRow row : toDelete) {
             events.add(
                     new ObjectDeleted(
-                            erase.bucket(), erase.key(), row.id(), logMs, row.sequence()));
+                            erase.bucket(),
+                            erase.key(),
+                            row.id(),
+                            logMs,
+                            row.sequence(),
+                            erase.origin()));
         }
         events.add(
                 new ObjectErased(
@@ -139,7 +146,8 @@ public final class ErasureDecider {
                         erase.key(),
                         List.copyOf(erased),
                         erase.requestedBy(),
-                        logMs));
+                        logMs,
+                        erase.origin()));
         return new Decision<>(events, new ObjectAccepted(erase.version(), false));
     }
 
@@ -170,7 +178,7 @@ public final class ErasureDecider {
             return Optional.of(
                     new ObjectRejected(
                             Rejection.INVALID_ARGUMENT,
-                            "version %s shares the same data because of a point-in-time restore: erase all versions of the key, or"
+                            "version %s shares the same data because of a point-in-time restore: purge all versions of the key, or"
                                             .formatted(version)
                                     + " delete that version first"));
         }
@@ -205,9 +213,5 @@ public final class ErasureDecider {
                 ? streamed.streams().stream()
                         .map(one -> new KeyUse(one.key().noncePrefix(), one.copyId()))
                 : body.dataKeys().stream().map(key -> new KeyUse(key.noncePrefix(), 0));
-    }
-
-    private static Decision<ObjectEvent, ObjectReply> rejected(Rejection rejection, String detail) {
-        return Decision.reply(new ObjectRejected(rejection, detail));
     }
 }

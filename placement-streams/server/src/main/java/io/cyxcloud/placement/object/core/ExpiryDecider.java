@@ -6,13 +6,13 @@ import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.WriteCondition.Always;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.state.MarkerRow;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.row.MarkerRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.lifecycle.core.Expirations;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.List;
@@ -67,7 +67,8 @@ final class ExpiryDecider {
                                 expire.bucket(),
                                 expire.key(),
                                 expire.upload(),
-                                logMs))
+                                logMs,
+                                expire.origin()))
                 : noChange();
     }
 
@@ -104,7 +105,8 @@ final class ExpiryDecider {
                         new Always(),
                         logMs,
                         name,
-                        false),
+                        false,
+                        expire.origin()),
                 logMs);
     }
 

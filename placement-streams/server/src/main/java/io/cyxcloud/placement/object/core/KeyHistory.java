@@ -1,10 +1,10 @@
 package io.cyxcloud.placement.object.core;
 
 import io.cyxcloud.events.object.ObjectBody;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.RemovedRow;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.row.RemovedRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -35,13 +35,13 @@ import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.UploadPart;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -136,7 +136,7 @@ public final class NotificationDeriver {
                 null,
                 null,
                 written != null && change.type() == EventType.LIFECYCLE_TRANSITION
-                        ? written.storageClass()
+                        ? written.attributes().storageClass()
                         : null,
                 change.annotation(),
                 command.origin());
@@ -215,7 +215,9 @@ public final class NotificationDeriver {
                             ? new VersionChange(
                                     EventType.LIFECYCLE_TRANSITION,
                                     row.name(),
-                                    row.version().withStorageClass(e.storageClass()))
+                                    row.version()
+                                            .withAttributes(
+                                                    old -> old.withStorageClass(e.storageClass())))
                             : null;
             // A copy with annotations is one event.
             case AnnotationsChanged e ->

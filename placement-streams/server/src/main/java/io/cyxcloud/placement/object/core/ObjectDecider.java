@@ -30,21 +30,18 @@ import io.cyxcloud.events.object.ObjectEvent.KeyClaimed;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
-import io.cyxcloud.events.query.ObjectReply.PartitionFenced;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.state.MarkerRow;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.VersionRow;
-import io.cyxcloud.events.value.BucketId;
-import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.events.value.RecordCopy;
-import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectWritten;
+import io.cyxcloud.placement.api.query.ObjectReply.PartitionFenced;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.AnnotationRow;
+import io.cyxcloud.placement.api.row.MarkerRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.lifecycle.core.Expirations;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.nio.charset.StandardCharsets;
@@ -127,7 +124,7 @@ public final class ObjectDecider {
             case ClaimKey claim ->
                     Decision.of(
                             new ObjectAccepted(),
-                            new KeyClaimed(claim.bucket(), claim.key(), RequestOrigin.UNKNOWN));
+                            new KeyClaimed(claim.bucket(), claim.key(), claim.origin()));
             // It has become a CommitObject if the snapshot has the key.
             case RestoreFromSnapshot _ ->
                     rejected(Rejection.NO_SUCH_VERSION, "the snapshot no longer has the key");
@@ -155,7 +152,7 @@ public final class ObjectDecider {
         if (commit.restoredFromMs() > 0 && commit.restoredFromMs() <= erasedMs) {
             return rejected(
                     Rejection.NO_SUCH_VERSION,
-                    "a version of the key was erased at %s, so earlier versions cannot be restored"
+                    "a version of the key was purged at %s, so earlier versions cannot be restored"
                             .formatted(Instant.ofEpochMilli(erasedMs)));
         }
         Optional<ObjectRejected> rejection =
@@ -166,19 +163,20 @@ public final class ObjectDecider {
         if (rejection.isPresent()) {
             return Decision.reply(rejection.get());
         }
-        boolean requestsLock = version.retention() != null || version.legalHold();
+        boolean requestsLock = version.attributes().hasLock();
         if (requestsLock && !state.rules().objectLock()) {
             return rejected(Rejection.LOCK_NOT_ENABLED, "the bucket does not have object lock");
         }
         ObjectCommitted committed =
-                committed(
-                        state,
-                        commit.commandId(),
-                        commit.bucket(),
-                        commit.key(),
-                        asStored(state, version, commit.condition()),
-                        null);
-        return AnnotationDecider.commit(written(state, committed), committed, commit.annotations());
+                committed(state, commit, asStored(state, version, commit.condition()), null);
+        return AnnotationDecider.commit(
+                written(state, committed),
+                committed,
+                commit.annotations().stream()
+                        .map(one ->
+                                new AnnotationRow(
+                                        version.id(), one, version.attributes().encryption()))
+                        .toList());
     }
 
     /** Returns whether a new version of this key would be the null version. */
@@ -191,7 +189,7 @@ public final class ObjectDecider {
             ObjectState state, ObjectVersion version, WriteCondition condition) {
         if (condition instanceof WriteCondition.Imported(_, _, String etag, var replica)) {
             ObjectVersion imported =
-                    etag == null ? version : RecordCopy.with(version, "etag", etag);
+                    etag == null ? version : version.withContent(version.content().withEtag(etag));
             return replica == null ? imported : withDefaultRetention(state, imported);
         }
         return withDefaultRetention(state, version);
@@ -199,26 +197,26 @@ public final class ObjectDecider {
 
     private static ObjectVersion withDefaultRetention(ObjectState state, ObjectVersion version) {
         DefaultRetention byDefault = state.rules().defaultRetention();
-        return byDefault == null || version.retention() != null
+        return byDefault == null || version.attributes().retention() != null
                 ? version
-                : version.withRetention(byDefault.startingAt(version.modifiedMs()));
+                : version.withAttributes(
+                        old -> old.withRetention(byDefault.startingAt(version.modifiedMs())));
     }
 
     static ObjectCommitted committed(
             ObjectState state,
-            CommandId command,
-            BucketId bucket,
-            String key,
+            ForKey command,
             ObjectVersion version,
             @Nullable UploadId fromUpload) {
         return new ObjectCommitted(
-                command,
-                bucket,
-                key,
+                command.commandId(),
+                command.bucket(),
+                command.key(),
                 version,
                 fromUpload,
                 state.nextSequence(version.modifiedMs(), version.id()),
-                writesNullVersion(state));
+                writesNullVersion(state),
+                command.origin());
     }
 
     static ObjectWritten written(ObjectState state, ObjectCommitted committed) {
@@ -228,7 +226,8 @@ public final class ObjectDecider {
                         Expirations.of(state.lifecycle(), committed.key(), committed.version()));
     }
 
-    private static Decision<ObjectEvent, ObjectReply> rejected(Rejection reason, String detail) {
+    /** Returns the decision that rejects a command, without events. */
+    public static Decision<ObjectEvent, ObjectReply> rejected(Rejection reason, String detail) {
         return Decision.reply(new ObjectRejected(reason, detail));
     }
 }

@@ -3,7 +3,9 @@ package io.cyxcloud.placement.object.core;
 import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.object.Annotation;
+import io.cyxcloud.events.object.AttributePath;
 import io.cyxcloud.events.object.Encryption;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
@@ -30,19 +32,18 @@ import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.UploadPart;
-import io.cyxcloud.events.state.AnnotationRow;
-import io.cyxcloud.events.state.FenceRow;
-import io.cyxcloud.events.state.MarkerRow;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.UploadRow;
-import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.events.value.RecordCopy;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.ReplicationStatus;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.api.row.AnnotationRow;
+import io.cyxcloud.placement.api.row.MarkerRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.UploadRow;
+import io.cyxcloud.placement.api.row.VersionRow;
+import io.cyxcloud.placement.row.FenceRow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -64,7 +65,7 @@ public final class ObjectFold {
     private ObjectFold() {}
 
     public static ObjectState apply(ObjectState state, ObjectEvent event) {
-        ObjectState after = markPending(applyToRows(state, event), event);
+        ObjectState after = markChanged(applyToRows(state, event), event);
         return state.writeCount() > 0 && !Objects.equals(currentId(state), currentId(after))
                 ? after.withWriteCount(state.writeCount() + 1)
                 : after;
@@ -92,25 +93,29 @@ public final class ObjectFold {
                             state,
                             tagged.version(),
                             tagged.sequence(),
-                            version -> version.withTags(tagged.tags()));
+                            version -> version.withAttributes(old -> old.withTags(tagged.tags())));
             case ObjectRetentionSet retained ->
                     updateVersion(
                             state,
                             retained.version(),
                             retained.sequence(),
-                            version -> version.withRetention(retained.retention()));
+                            version ->
+                                    version.withAttributes(
+                                            old -> old.withRetention(retained.retention())));
             case ObjectLegalHoldSet held ->
                     updateVersion(
                             state,
                             held.version(),
                             held.sequence(),
-                            version -> version.withLegalHold(held.legalHold()));
+                            version ->
+                                    version.withAttributes(
+                                            old -> old.withLegalHold(held.legalHold())));
             case ObjectAclSet set ->
                     updateVersion(
                             state,
                             set.version(),
                             set.sequence(),
-                            version -> version.withAcl(set.acl()));
+                            version -> version.withAttributes(old -> old.withAcl(set.acl())));
             case DataRelocated moved when moved.removed() ->
                     state.withHistory(state.history().withBody(moved.version(), moved.body()));
             case DataRelocated moved ->
@@ -124,7 +129,7 @@ public final class ObjectFold {
                             state,
                             moved.version(),
                             moved.sequence(),
-                            version -> version.withStorageClass(moved.storageClass()));
+                            version -> transitioned(version, moved.storageClass()));
             case KeysRewrapped rewrapped ->
                     updateVersion(
                             state,
@@ -166,6 +171,11 @@ public final class ObjectFold {
             after = apply(after, event);
         }
         return after;
+    }
+
+    private static ObjectVersion transitioned(ObjectVersion version, String storageClass) {
+        ObjectAttributes target = ObjectAttributes.DEFAULT.withStorageClass(storageClass);
+        return version.withAttributes(old -> AttributePath.TRANSITION.carry(old, target));
     }
 
     private static ObjectState uploadStarted(ObjectState state, UploadStarted event) {
@@ -211,7 +221,7 @@ public final class ObjectFold {
                 instanceof ObjectRow row)) {
             throw new IllegalStateException("version " + event.version() + " does not exist");
         }
-        Encryption encryption = row.version().encryption();
+        Encryption encryption = event.encryption();
         return state.withAnnotations(
                 state.annotations()
                         .without(old -> event.removed().contains(old.id()))
@@ -231,7 +241,7 @@ public final class ObjectFold {
                                     .map(old -> keys.getOrDefault(old.noncePrefix(), old))
                                     .toList();
                     return version.withBody(version.body().withRewrapped(own))
-                            .withEncryption(event.encryption());
+                            .withAttributes(old -> old.withEncryption(event.encryption()));
                 };
         return updateVersion(state, event.version(), event.sequence(), change)
                 .withAnnotations(
@@ -262,29 +272,34 @@ public final class ObjectFold {
         return withOrderedVersions(state, versions);
     }
 
-    /** Marks the version that an event wrote or changed for replication. */
-    private static ObjectState markPending(ObjectState state, ObjectEvent event) {
+    /** Raises the revision of the version that an event changed, and queues it for replication. */
+    private static ObjectState markChanged(ObjectState state, ObjectEvent event) {
         long sequence =
                 switch (event) {
                     case ObjectCommitted of -> state.rules().replicated() ? of.sequence() : -1;
                     case DeleteMarkerCreated of -> state.rules().replicated() ? of.sequence() : -1;
                     case ObjectTagged of -> of.sequence();
+                    case ObjectAclSet of -> of.sequence();
+                    case AnnotationsChanged of -> of.sequence();
                     case ObjectRetentionSet of -> of.sequence();
                     case ObjectLegalHoldSet of -> of.sequence();
+                    case EncryptionUpdated of -> of.sequence();
                     default -> -1;
                 };
-        return sequence < 0
-                ? state
-                : updateReplication(
-                        state,
-                        sequence,
-                        known ->
-                                known.status() == ReplicationStatus.REPLICA
-                                                || (!state.rules().replicated()
-                                                        && known.equals(ReplicationState.NONE))
-                                        ? known
-                                        : known.with(
-                                                ReplicationStatus.PENDING, known.revision() + 1));
+        UnaryOperator<ReplicationState> change =
+                known -> {
+                    boolean isSelected =
+                            state.rules().replicated()
+                                    || known.status() != ReplicationStatus.EXCLUDED;
+                    boolean isDue =
+                            isSelected
+                                    && known.status() != ReplicationStatus.REPLICA
+                                    && !(event instanceof EncryptionUpdated);
+                    return known.with(
+                            isDue ? ReplicationStatus.PENDING : known.status(),
+                            known.revision() + 1);
+                };
+        return sequence < 0 ? state : updateReplication(state, sequence, change);
     }
 
     private static ObjectState updateReplication(
@@ -293,7 +308,7 @@ public final class ObjectFold {
         versions.replaceAll(row -> {
             ReplicationState known = ReplicationState.orNone(row.replication());
             ReplicationState next = row.sequence() == sequence ? change.apply(known) : known;
-            return next.equals(known) ? row : RecordCopy.with(row, "replication", next);
+            return next.equals(known) ? row : row.withReplication(next);
         });
         return withOrderedVersions(state, versions);
     }

@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.object.core;
 
+import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
+
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
@@ -8,15 +10,14 @@ import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.RemovedRow;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.row.RemovedRow;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -50,7 +51,7 @@ final class RelocationDecider {
         }
         boolean isInPlace =
                 Objects.equals(row.version().body().firstStream(), command.body().firstStream());
-        if (isInPlace && row.version().storageClass().equals(target)) {
+        if (isInPlace && row.version().attributes().storageClass().equals(target)) {
             return Decision.reply(new ObjectAccepted());
         }
         if (!DueTransitions.of(state, command.key(), row, logMs).contains(target)) {
@@ -67,7 +68,12 @@ final class RelocationDecider {
         }
         events.add(
                 new ObjectTransitioned(
-                        command.bucket(), command.key(), row.id(), row.sequence(), target));
+                        command.bucket(),
+                        command.key(),
+                        row.id(),
+                        row.sequence(),
+                        target,
+                        command.origin()));
         return new Decision<>(events, new ObjectAccepted());
     }
 
@@ -97,7 +103,8 @@ final class RelocationDecider {
                                 row.id(),
                                 row.sequence(),
                                 live == null,
-                                command.body()));
+                                command.body(),
+                                command.origin()));
     }
 
     /** Returns why a body cannot replace that of a version, or null if it can. */
@@ -153,9 +160,5 @@ final class RelocationDecider {
                 : StreamLease.streams(body).stream()
                         .map(StreamManifest::stream)
                         .collect(Collectors.toSet());
-    }
-
-    private static Decision<ObjectEvent, ObjectReply> rejected(Rejection reason, String detail) {
-        return Decision.reply(new ObjectRejected(reason, detail));
     }
 }

@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.object.core;
 
+import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
+
 import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
@@ -8,22 +10,22 @@ import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.RecordReplication;
 import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
+import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ReplicationRecorded;
 import io.cyxcloud.events.object.ReplicaOrigin;
 import io.cyxcloud.events.object.WriteCondition;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.VersionRow;
-import io.cyxcloud.events.value.RecordCopy;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.ReplicationStatus;
-import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectWritten;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,19 +112,45 @@ public final class ReplicationDecider {
             }
         }
         List<ObjectEvent> events = new ArrayList<>(decision.events());
-        events.set(
-                0,
-                RecordCopy.with(
-                        RecordCopy.with(created, "sequence", sequence),
-                        "nullVersion",
-                        origin.name() instanceof NullVersion));
+        events.set(0, movedTo(created, sequence, origin.name() instanceof NullVersion));
         events.add(
                 recorded(
                         command,
                         sequence,
                         added.id(),
                         new ReplicationState(ReplicationStatus.REPLICA, 0, "", "", origin.name())));
-        return new Decision<>(events, RecordCopy.with(decision.reply(), "name", origin.name()));
+        return new Decision<>(
+                events,
+                decision.reply() instanceof ObjectWritten written && added instanceof ObjectRow row
+                        ? ObjectWritten.of(row.version(), origin.name())
+                                .withExpiry(written.expiry())
+                        : new ObjectAccepted(origin.name(), true));
+    }
+
+    private static ObjectEvent movedTo(ObjectEvent created, long sequence, boolean isNull) {
+        return switch (created) {
+            case ObjectCommitted e ->
+                    new ObjectCommitted(
+                            e.commandId(),
+                            e.bucket(),
+                            e.key(),
+                            e.version(),
+                            e.fromUpload(),
+                            sequence,
+                            isNull,
+                            e.origin());
+            case DeleteMarkerCreated e ->
+                    new DeleteMarkerCreated(
+                            e.commandId(),
+                            e.bucket(),
+                            e.key(),
+                            e.version(),
+                            sequence,
+                            isNull,
+                            e.atMs(),
+                            e.origin());
+            default -> throw new IllegalStateException("the replica is no new version");
+        };
     }
 
     private static String etag(VersionRow row) {
@@ -136,10 +164,6 @@ public final class ReplicationDecider {
                 command.key(),
                 new ExactVersion(sequence, id),
                 state,
-                RequestOrigin.UNKNOWN);
-    }
-
-    private static Decision<ObjectEvent, ObjectReply> rejected(Rejection reason, String detail) {
-        return Decision.reply(new ObjectRejected(reason, detail));
+                command.origin());
     }
 }

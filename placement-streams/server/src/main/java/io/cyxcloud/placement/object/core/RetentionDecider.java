@@ -1,11 +1,11 @@
 package io.cyxcloud.placement.object.core;
 
 import io.cyxcloud.events.object.ObjectCommand.SetObjectRetention;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.value.EventHold;
 import io.cyxcloud.events.value.LockMode;
 import io.cyxcloud.events.value.Retention;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

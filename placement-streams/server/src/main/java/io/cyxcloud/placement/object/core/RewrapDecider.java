@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.object.core;
 
+import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
+
 import io.cyxcloud.events.object.Encryption.CustomerKeyEncryption;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
@@ -7,13 +9,13 @@ import io.cyxcloud.events.object.ObjectCommand.UpdateEncryption;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.EncryptionUpdated;
 import io.cyxcloud.events.object.ObjectEvent.KeysRewrapped;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,11 +35,11 @@ final class RewrapDecider {
         if (!(state.find(command.version()) instanceof ObjectRow row)) {
             return rejected(Rejection.NO_SUCH_VERSION, command.version().text());
         }
-        if (row.version().encryption() instanceof CustomerKeyEncryption) {
+        if (row.version().attributes().encryption() instanceof CustomerKeyEncryption) {
             return rejected(Rejection.INVALID_ARGUMENT, "a customer's key wraps the data keys");
         }
         ObjectBody body = row.version().body();
-        if (!Objects.equals(row.version().encryption(), command.encryption())
+        if (!Objects.equals(row.version().attributes().encryption(), command.encryption())
                 || !prefixes(body.dataKeys()).containsAll(prefixes(command.keys()))) {
             return rejected(Rejection.PRECONDITION_FAILED, "the version has other data keys");
         }
@@ -50,12 +52,13 @@ final class RewrapDecider {
                                 command.key(),
                                 row.id(),
                                 row.sequence(),
-                                command.keys()));
+                                command.keys(),
+                                command.origin()));
     }
 
     static Decision<ObjectEvent, ObjectReply> update(
             ObjectState state, ObjectRow row, UpdateEncryption command, long logMs) {
-        if (row.version().encryption() instanceof CustomerKeyEncryption) {
+        if (row.version().attributes().encryption() instanceof CustomerKeyEncryption) {
             return rejected(Rejection.INVALID_ARGUMENT, "a customer's key wraps the data keys");
         }
         Optional<ObjectRejected> locked =
@@ -79,14 +82,11 @@ final class RewrapDecider {
                         row.id(),
                         row.sequence(),
                         command.encryption(),
-                        command.keys()));
+                        command.keys(),
+                        command.origin()));
     }
 
     private static Set<Bytes> prefixes(List<WrappedKey> keys) {
         return keys.stream().map(WrappedKey::noncePrefix).collect(Collectors.toSet());
-    }
-
-    private static Decision<ObjectEvent, ObjectReply> rejected(Rejection reason, String detail) {
-        return Decision.reply(new ObjectRejected(reason, detail));
     }
 }

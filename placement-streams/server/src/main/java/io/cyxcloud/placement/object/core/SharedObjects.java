@@ -1,23 +1,27 @@
 package io.cyxcloud.placement.object.core;
 
 import io.cyxcloud.events.object.Annotation;
+import io.cyxcloud.events.object.AttributePath;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.state.AnnotationRow;
-import io.cyxcloud.events.state.CloneBaseRow;
-import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.events.value.RecordCopy;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.ReplicationStatus;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamSlice;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.row.AnnotationRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.row.CloneBaseRow;
+import io.cyxcloud.placement.runtime.core.Decision;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
@@ -43,7 +47,9 @@ public final class SharedObjects {
     /** Returns an object with another id and position. Sequence 0 makes it the null version. */
     public static ObjectRow renamed(ObjectRow row, VersionId id, long sequence, long sinceMs) {
         return new ObjectRow(
-                RecordCopy.with(row.version(), "id", id).withBody(shared(row.version().body())),
+                row.version()
+                        .withIdentity(new ObjectIdentity(id, row.modifiedMs()))
+                        .withBody(shared(row.version().body())),
                 new CommandId(id.value()),
                 row.fromUpload() == null ? null : new UploadId(id.value()),
                 sequence,
@@ -51,17 +57,15 @@ public final class SharedObjects {
                 sinceMs);
     }
 
-    /** Returns an object of the source as a clone shows it. A fork's has no lock and no ACL. */
+    /** Returns an object of the source as a clone shows it. See {@link AttributePath#FORK}. */
     public static ObjectRow inClone(ObjectRow row, BucketId clone, CloneBaseRow base) {
         VersionId id = derivedId(clone.value(), row.id(), 0);
         return clone.isSnapshot()
                 ? knownAs(renamed(row, id, 0, row.sinceMs()), row.name())
                 : renamed(
                         row.withVersion(
-                                row.version()
-                                        .withRetention(null)
-                                        .withLegalHold(false)
-                                        .withAcl(null)),
+                                AttributePath.FORK.carry(
+                                        row.version(), new ObjectIdentity(id, base.sinceMs()))),
                         id,
                         0,
                         base.sinceMs());
@@ -71,19 +75,23 @@ public final class SharedObjects {
      * Returns an object that clients and policies know by another version id, as they do a replica.
      */
     public static ObjectRow knownAs(ObjectRow row, VersionName name) {
-        return RecordCopy.with(
-                row,
-                "replication",
+        return row.withReplication(
                 new ReplicationState(ReplicationStatus.EXCLUDED, 0, "", "", name));
     }
 
-    /** Returns annotations for the object with another id. */
-    public static List<Annotation> annotationsFor(VersionId id, List<AnnotationRow> originals) {
-        return originals.stream()
-                .map(one ->
-                        RecordCopy.with(one.annotation(), "id", derivedId(id.value(), one.id(), 0))
-                                .withBody(shared(one.annotation().body())))
-                .toList();
+    /** Commits a version with annotations that share the texts of another version's. */
+    public static Decision<ObjectEvent, ObjectReply> annotated(
+            ObjectReply reply, ObjectCommitted committed, List<AnnotationRow> originals) {
+        VersionId id = committed.version().id();
+        return AnnotationDecider.commit(
+                reply, committed, originals.stream().map(one -> sharedWith(id, one)).toList());
+    }
+
+    private static AnnotationRow sharedWith(VersionId version, AnnotationRow original) {
+        Annotation text =
+                original.annotation().withId(derivedId(version.value(), original.id(), 0));
+        return new AnnotationRow(
+                version, text.withBody(shared(text.body())), original.encryption());
     }
 
     /** Returns the events that create a {@link #renamed} object. */
@@ -97,10 +105,9 @@ public final class SharedObjects {
                         row.version(),
                         row.fromUpload(),
                         row.sequence(),
-                        row.nullVersion());
-        return AnnotationDecider.commit(
-                        new ObjectAccepted(), committed, annotationsFor(row.id(), annotations))
-                .events();
+                        row.nullVersion(),
+                        RequestOrigin.CLONES);
+        return annotated(new ObjectAccepted(), committed, annotations).events();
     }
 
     /** Returns a body whose streams are slices, which their chunk partitions track one by one. */

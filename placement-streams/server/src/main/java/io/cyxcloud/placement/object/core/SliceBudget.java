@@ -1,8 +1,8 @@
 package io.cyxcloud.placement.object.core;
 
 import io.cyxcloud.events.object.UploadPart;
-import io.cyxcloud.events.state.UploadRow;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.api.row.UploadRow;
 
 /**
  * Limits the slices of an upload, so that its object fits into one record whichever parts follow.

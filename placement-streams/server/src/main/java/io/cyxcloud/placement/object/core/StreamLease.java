@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.object.core;
 
+import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
+
 import io.cyxcloud.events.object.Annotation;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Packed;
@@ -10,12 +12,12 @@ import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.PutAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectEvent;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.StreamSlice;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.List;
 import java.util.Objects;
@@ -93,10 +95,9 @@ public final class StreamLease {
                 && command instanceof CommitObject commit
                 && commit.restoredFromMs() > 0
                 && commit.restoredFromMs() < trimmedBeforeMs) {
-            return Decision.reply(
-                    new ObjectRejected(
-                            Rejection.LEASE_EXPIRED,
-                            "history before %d was trimmed".formatted(trimmedBeforeMs)));
+            return rejected(
+                    Rejection.LEASE_EXPIRED,
+                    "history before %d was trimmed".formatted(trimmedBeforeMs));
         }
         return decision;
     }
@@ -117,10 +118,9 @@ public final class StreamLease {
         for (StreamManifest stream : streams(newBody(command))) {
             StreamSlice slice = stream.slice();
             if (slice != null && slice.readMs() <= fenceMs) {
-                return Decision.reply(
-                        new ObjectRejected(
-                                Rejection.LEASE_EXPIRED,
-                                "the source was looked up before the trim or purge at " + fenceMs));
+                return rejected(
+                        Rejection.LEASE_EXPIRED,
+                        "the source was looked up before the trim or purge at " + fenceMs);
             }
         }
         return decision;

@@ -3,14 +3,16 @@ package io.cyxcloud.placement.object.core;
 import io.cyxcloud.events.checksum.PartsChecksum;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectTemplate;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.PartReference;
 import io.cyxcloud.events.object.UploadChecksum;
 import io.cyxcloud.events.object.UploadPart;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -63,25 +65,21 @@ final class UploadAssembly {
             ObjectTemplate template, Map<Integer, UploadPart> parts, CompleteUpload complete) {
         List<UploadPart> chosen =
                 complete.parts().stream().map(reference -> part(parts, reference)).toList();
+        var content =
+                new ObjectContent(
+                        chosen.stream().mapToLong(UploadPart::sizeBytes).sum(),
+                        etag(chosen),
+                        checksums(template.effectiveChecksum(), chosen),
+                        new Streamed(
+                                chosen.stream().flatMap(part -> part.streams().stream()).toList()),
+                        PartsChecksum.concatenate(template.effectiveChecksum(), chosen),
+                        chosen.getLast().number() == chosen.size()
+                                ? Bytes.copyOf(md5s(chosen))
+                                : Bytes.EMPTY);
         return new ObjectVersion(
-                complete.version(),
-                chosen.stream().mapToLong(UploadPart::sizeBytes).sum(),
-                etag(chosen),
-                complete.atMs(),
-                template.storageClass(),
-                template.headers(),
-                template.userMetadata(),
-                checksums(template.effectiveChecksum(), chosen),
-                new Streamed(chosen.stream().flatMap(part -> part.streams().stream()).toList()),
-                template.tags(),
-                template.retention(),
-                template.legalHold(),
-                template.acl(),
-                template.encryption(),
-                PartsChecksum.concatenate(template.effectiveChecksum(), chosen),
-                chosen.getLast().number() == chosen.size()
-                        ? Bytes.copyOf(md5s(chosen))
-                        : Bytes.EMPTY);
+                new ObjectIdentity(complete.version(), complete.atMs()),
+                content,
+                template.attributes());
     }
 
     /** Returns whether the version's checksum matches the client's, or the client sent none. */

@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.object.core;
 
+import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
+
 import io.cyxcloud.events.object.ObjectCommand.AbortUpload;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
@@ -12,14 +14,14 @@ import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.UploadRow;
 import io.cyxcloud.events.value.UploadId;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectWritten;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.UploadRow;
 import io.cyxcloud.placement.lifecycle.core.Expirations;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.Optional;
@@ -34,12 +36,9 @@ final class UploadDecider {
             // Upload ids are random, so this is a retry.
             return Decision.reply(started(state, start.key(), existing));
         }
-        if (start.template().retention() != null || start.template().legalHold()) {
+        if (start.template().attributes().hasLock()) {
             if (!state.rules().objectLock()) {
-                return Decision.reply(
-                        new ObjectRejected(
-                                Rejection.LOCK_NOT_ENABLED,
-                                "the bucket does not have object lock"));
+                return rejected(Rejection.LOCK_NOT_ENABLED, "the bucket does not have object lock");
             }
         }
         UploadStarted event =
@@ -49,7 +48,8 @@ final class UploadDecider {
                         start.key(),
                         start.upload(),
                         start.template(),
-                        start.atMs());
+                        start.atMs(),
+                        start.origin());
         return Decision.of(started(state, start.key(), ObjectFold.uploadRow(state, event)), event);
     }
 
@@ -68,14 +68,18 @@ final class UploadDecider {
             return Decision.reply(new ObjectAccepted());
         }
         if (!SliceBudget.admits(state.upload(), commit.part())) {
-            return Decision.reply(
-                    new ObjectRejected(
-                            Rejection.INVALID_ARGUMENT,
-                            "the upload refers to too many slices of other objects"));
+            return rejected(
+                    Rejection.INVALID_ARGUMENT,
+                    "the upload refers to too many slices of other objects");
         }
         return Decision.of(
                 new ObjectAccepted(),
-                new PartCommitted(commit.bucket(), commit.key(), commit.upload(), commit.part()));
+                new PartCommitted(
+                        commit.bucket(),
+                        commit.key(),
+                        commit.upload(),
+                        commit.part(),
+                        commit.origin()));
     }
 
     static Decision<ObjectEvent, ObjectReply> complete(
@@ -104,20 +108,14 @@ final class UploadDecider {
         }
         ObjectVersion version = UploadAssembly.assemble(upload.template(), state.parts(), complete);
         if (!UploadAssembly.matchesExpectedChecksum(upload.template(), complete, version)) {
-            return Decision.reply(
-                    new ObjectRejected(
-                            Rejection.BAD_DIGEST,
-                            "expected "
-                                    + complete.checksum()
-                                    + ", computed "
-                                    + version.checksums()));
+            return rejected(
+                    Rejection.BAD_DIGEST,
+                    "expected " + complete.checksum() + ", computed " + version.checksums());
         }
         ObjectCommitted committed =
                 ObjectDecider.committed(
                         state,
-                        complete.commandId(),
-                        complete.bucket(),
-                        complete.key(),
+                        complete,
                         ObjectDecider.asStored(state, version, complete.condition()),
                         complete.upload());
         return Decision.of(
@@ -128,7 +126,8 @@ final class UploadDecider {
                         complete.key(),
                         complete.upload(),
                         version.id(),
-                        complete.atMs()));
+                        complete.atMs(),
+                        complete.origin()));
     }
 
     /**
@@ -152,10 +151,14 @@ final class UploadDecider {
                 : Decision.of(
                         new ObjectAccepted(),
                         new UploadAborted(
-                                abort.bucket(), abort.key(), abort.upload(), abort.atMs()));
+                                abort.bucket(),
+                                abort.key(),
+                                abort.upload(),
+                                abort.atMs(),
+                                abort.origin()));
     }
 
     private static Decision<ObjectEvent, ObjectReply> noSuchUpload(UploadId upload) {
-        return Decision.reply(new ObjectRejected(Rejection.NO_SUCH_UPLOAD, upload.toString()));
+        return rejected(Rejection.NO_SUCH_UPLOAD, upload.toString());
     }
 }

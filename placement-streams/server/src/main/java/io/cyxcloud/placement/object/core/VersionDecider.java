@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.object.core;
 
+import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
+
 import io.cyxcloud.events.object.ObjectCommand.DeleteAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
@@ -21,17 +23,17 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.state.MarkerRow;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.MarkerRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.Objects;
 import java.util.Optional;
@@ -116,7 +118,8 @@ final class VersionDecider {
                         id,
                         sequence,
                         asNull,
-                        delete.atMs()));
+                        delete.atMs(),
+                        delete.origin()));
     }
 
     private static Decision<ObjectEvent, ObjectReply> deleteVersion(
@@ -141,16 +144,15 @@ final class VersionDecider {
 
     private static Decision<ObjectEvent, ObjectReply> tag(ObjectState state, TagObject tag) {
         if (tag.tags().size() > TagObject.TAGS_MAX) {
-            return Decision.reply(
-                    new ObjectRejected(
-                            Rejection.INVALID_ARGUMENT,
-                            tag.tags().size() + " tags: expected up to " + TagObject.TAGS_MAX));
+            return rejected(
+                    Rejection.INVALID_ARGUMENT,
+                    tag.tags().size() + " tags: expected up to " + TagObject.TAGS_MAX);
         }
         return withTargetObject(
                 state,
                 tag,
                 row ->
-                        row.version().tags().equals(tag.tags())
+                        row.version().attributes().tags().equals(tag.tags())
                                 ? accepted(state, row)
                                 : accepted(
                                         state,
@@ -161,7 +163,8 @@ final class VersionDecider {
                                                 row.id(),
                                                 row.sequence(),
                                                 tag.tags(),
-                                                tag.atMs())));
+                                                tag.atMs(),
+                                                tag.origin())));
     }
 
     private static Decision<ObjectEvent, ObjectReply> retain(
@@ -174,7 +177,8 @@ final class VersionDecider {
 
     private static Decision<ObjectEvent, ObjectReply> retain(
             ObjectState state, ObjectRow row, SetObjectRetention retain, long logMs) {
-        RetentionDecider change = new RetentionDecider(row.version().retention(), retain, logMs);
+        RetentionDecider change =
+                new RetentionDecider(row.version().attributes().retention(), retain, logMs);
         Optional<ObjectRejected> rejection = change.rejection();
         if (rejection.isPresent()) {
             return Decision.reply(rejection.get());
@@ -188,7 +192,8 @@ final class VersionDecider {
                         row.id(),
                         row.sequence(),
                         change.result(),
-                        retain.atMs()));
+                        retain.atMs(),
+                        retain.origin()));
     }
 
     private static Decision<ObjectEvent, ObjectReply> hold(
@@ -200,7 +205,7 @@ final class VersionDecider {
                 state,
                 hold,
                 row ->
-                        row.version().legalHold() == hold.legalHold()
+                        row.version().attributes().legalHold() == hold.legalHold()
                                 ? accepted(state, row)
                                 : accepted(
                                         state,
@@ -211,7 +216,8 @@ final class VersionDecider {
                                                 row.id(),
                                                 row.sequence(),
                                                 hold.legalHold(),
-                                                hold.atMs())));
+                                                hold.atMs(),
+                                                hold.origin())));
     }
 
     private static Decision<ObjectEvent, ObjectReply> setAcl(ObjectState state, SetObjectAcl set) {
@@ -220,7 +226,7 @@ final class VersionDecider {
                 set,
                 set.expectedVersion(),
                 row ->
-                        Objects.equals(row.version().acl(), set.acl())
+                        Objects.equals(row.version().attributes().acl(), set.acl())
                                 ? accepted(state, row)
                                 : accepted(
                                         state,
@@ -231,7 +237,8 @@ final class VersionDecider {
                                                 row.id(),
                                                 row.sequence(),
                                                 set.acl(),
-                                                set.atMs())));
+                                                set.atMs(),
+                                                set.origin())));
     }
 
     /** Like {@link #withTargetObject}, for a command that was prepared for one version. */
@@ -246,10 +253,9 @@ final class VersionDecider {
                 row ->
                         row.id().equals(expected)
                                 ? change.apply(row)
-                                : Decision.reply(
-                                        new ObjectRejected(
-                                                Rejection.PRECONDITION_FAILED,
-                                                "another version was written concurrently")));
+                                : rejected(
+                                        Rejection.PRECONDITION_FAILED,
+                                        "another version was written concurrently"));
     }
 
     private static Decision<ObjectEvent, ObjectReply> withTargetObject(
@@ -260,10 +266,7 @@ final class VersionDecider {
         VersionRow target = name == null ? state.newest() : state.find(name);
         return switch (target) {
             case ObjectRow row -> change.apply(row);
-            case MarkerRow marker ->
-                    Decision.reply(
-                            new ObjectRejected(
-                                    Rejection.IS_DELETE_MARKER, marker.name().toString()));
+            case MarkerRow marker -> rejected(Rejection.IS_DELETE_MARKER, marker.name().toString());
             case null ->
                     Decision.reply(
                             name == null
@@ -275,7 +278,12 @@ final class VersionDecider {
 
     private static ObjectDeleted deleted(DeleteObject delete, VersionRow row) {
         return new ObjectDeleted(
-                delete.bucket(), delete.key(), row.id(), delete.atMs(), row.sequence());
+                delete.bucket(),
+                delete.key(),
+                row.id(),
+                delete.atMs(),
+                row.sequence(),
+                delete.origin());
     }
 
     private static Decision<ObjectEvent, ObjectReply> accepted(
@@ -284,8 +292,6 @@ final class VersionDecider {
     }
 
     private static Decision<ObjectEvent, ObjectReply> lockNotEnabled() {
-        return Decision.reply(
-                new ObjectRejected(
-                        Rejection.LOCK_NOT_ENABLED, "the bucket does not have object lock"));
+        return rejected(Rejection.LOCK_NOT_ENABLED, "the bucket does not have object lock");
     }
 }

@@ -4,7 +4,7 @@ import io.cyxcloud.events.value.VersionId;
 
 /**
  * Numbers the versions of a key. The numbers increase in log order. They also follow the time, so
- * that the versions that two clusters write to one key have the same order in both (D415).
+ * that the versions that two clusters write to one key have the same order in both.
  */
 final class VersionSequences {
     /** Leaves room below the reserved sequences of uploads and annotations. */

@@ -5,13 +5,13 @@ import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteCondition.IfAbsent;
 import io.cyxcloud.events.object.WriteCondition.IfEtag;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.EventHold;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.VersionName.NullVersion;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +54,9 @@ public final class WritePreconditions {
                 if (row == null) {
                     yield reject(Rejection.NO_SUCH_KEY, "If-Match: the object does not exist");
                 }
-                yield etag.equals("*") || etag.equals(row.version().etag())
+                yield etag.equals("*")
+                                || etag.equals(row.version().etag())
+                                || etag.equals(row.revisionTag())
                         ? Optional.empty()
                         : reject(
                                 Rejection.PRECONDITION_FAILED,
@@ -70,10 +72,10 @@ public final class WritePreconditions {
             return Optional.empty();
         }
         ObjectVersion version = object.version();
-        if (version.legalHold()) {
+        if (version.attributes().legalHold()) {
             return reject(Rejection.OBJECT_LOCKED, "the version is under a legal hold");
         }
-        Retention retention = version.retention();
+        Retention retention = version.attributes().retention();
         if (retention == null || !retention.isActiveAt(atMs)) {
             return Optional.empty();
         }

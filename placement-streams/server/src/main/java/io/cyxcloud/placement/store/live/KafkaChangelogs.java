@@ -70,7 +70,7 @@ public final class KafkaChangelogs implements Changelogs {
         Uuid logId = Objects.requireNonNull(topics.get(identity)).topicId();
         if (!firstLogId.compareAndSet(null, logId) && !logId.equals(firstLogId.get())) {
             throw new IOException(
-                    "the brokers have another log than at this instance's start. Stop all roles, and restore a lost log with 'cyxcloud log recover'");
+                    "the brokers have another log than at this instance's start. Stop all roles, and restore a lost log with 'cyxcloud recover' and the disks' directories");
         }
         return Objects.requireNonNull(topics.get(changelog.topic())).topicId().toString();
     }

@@ -241,8 +241,7 @@ public final class LiveStores implements AutoCloseable {
     }
 
     private static boolean isStandby(StateStoreContext task) {
-        return task instanceof InternalProcessorContext<?, ?> internal
-                && internal.taskType() == Task.TaskType.STANDBY;
+        return ((InternalProcessorContext<?, ?>) task).taskType() == Task.TaskType.STANDBY;
     }
 
     private void findSlots() throws IOException {

@@ -71,8 +71,8 @@ record StorePreparation(
             } catch (IOException e) {
                 if (isRequired) {
                     throw new IOException(
-                            "its changelog is truncated, so it needs a checkpoint from the storage"
-                                    + " nodes: "
+                            "its changelog is truncated, so it needs a checkpoint from the"
+                                    + " disks: "
                                     + e.getMessage(),
                             e);
                 }

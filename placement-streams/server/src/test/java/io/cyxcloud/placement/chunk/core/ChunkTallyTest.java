@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.query.ChunkCount;
-import io.cyxcloud.events.state.ChunkRow;
-import io.cyxcloud.events.state.ChunkShape;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.row.ChunkRow;
+import io.cyxcloud.placement.row.ChunkShape;
 import io.cyxcloud.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 import static org.awaitility.Awaitility.await;
 
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataQuery.FindBucket;
-import io.cyxcloud.events.query.MetadataQuery.FindOwners;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.query.MetadataResponse.BucketResponse;
-import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
-import io.cyxcloud.events.query.MetadataResponse.OwnersResponse;
-import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
-import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBucket;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindOwners;
+import io.cyxcloud.placement.api.query.MetadataResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.BucketResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.InvalidQueryResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.OwnersResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnavailableResponse;
+import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.query.QueryServer;
 import io.cyxcloud.testkit.TestAuthority;
 import java.net.ServerSocket;
@@ -60,7 +60,7 @@ class MultiplexedQueryStreamTest {
     }
 
     private QueryServer serve() {
-        return new QueryServer(address, authority.issue("placement", "p1"), new Backend());
+        return new QueryServer(address, authority.issue("metadata", "p1"), new Backend());
     }
 
     /**

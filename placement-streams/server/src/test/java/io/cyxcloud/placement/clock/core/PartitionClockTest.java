@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
-import io.cyxcloud.events.state.ClockRow;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.row.ClockRow;
 import io.cyxcloud.testkit.Seeds;
 import java.util.List;
 import java.util.Random;
@@ -36,7 +36,8 @@ class PartitionClockTest {
             assertThat(wrong.timeMs()).isEqualTo(T0 + 1 + 2 * HOUR);
             assertThat(wrong.expiryMs()).isLessThanOrEqualTo(wrong.timeMs());
             assertThat(wrong.alert().orElseThrow().message())
-                    .contains(errorMs > 0 ? "365 days ahead of" : "days behind", "clock confirm");
+                    .contains(
+                            errorMs > 0 ? "365 days ahead of" : "days behind", "log confirm-clock");
             assertThat(wrong.apply(NOTE, T0 + 2 * HOUR + 5))
                     .isEqualTo(new PartitionClock(T0 + 2 * HOUR + 5, ClockRow.STEADY));
         }

@@ -10,7 +10,7 @@ import io.cyxcloud.events.bucket.LifecycleRule.ExpiredDeleteMarkers;
 import io.cyxcloud.events.bucket.LifecycleRule.OnDate;
 import io.cyxcloud.events.bucket.TransitionMinimum;
 import io.cyxcloud.events.object.ObjectVersion;
-import io.cyxcloud.events.query.Expiry;
+import io.cyxcloud.placement.api.query.Expiry;
 import io.cyxcloud.placement.object.core.Given;
 import java.time.Instant;
 import java.util.List;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ExpirationsTest {
     // Last modified on 1970-01-01.
     private static final ObjectVersion OBJECT =
-            Given.version(1, 10).withTags(Map.of("a", "1", "b", "2"));
+            Given.version(1, 10).withAttributes(old -> old.withTags(Map.of("a", "1", "b", "2")));
 
     private static long ms(String time) {
         return Instant.parse(time).toEpochMilli();

@@ -8,7 +8,7 @@ import io.cyxcloud.events.bucket.LifecycleFilter;
 import io.cyxcloud.events.bucket.LifecycleRule;
 import io.cyxcloud.events.bucket.LifecycleTransition;
 import io.cyxcloud.events.bucket.TransitionMinimum;
-import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.object.core.Given;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +105,9 @@ class TransitionsTest {
     private static List<String> due(Lifecycle lifecycle, String from, int sizeBytes, long nowMs) {
         var row =
                 new ObjectRow(
-                        Given.version(1, sizeBytes).withStorageClass(from).withModifiedMs(5),
+                        Given.version(1, sizeBytes)
+                                .withAttributes(old -> old.withStorageClass(from))
+                                .withModifiedMs(5),
                         Given.command(1),
                         null);
         return Transitions.ofCurrent(lifecycle, BucketRules.NONE, "k", row, nowMs);

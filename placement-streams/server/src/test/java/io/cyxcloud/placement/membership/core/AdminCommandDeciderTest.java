@@ -286,7 +286,7 @@ class AdminCommandDeciderTest {
     @Test
     void aDrainIsRejectedWhenTheOthersCannotHoldTheShards() {
         var _ = drain(node(0));
-        assertRejected(drain(node(1)), "LOCAL needs 16 nodes", "Add a node", "--unused LOCAL");
+        assertRejected(drain(node(1)), "LOCAL needs 16 disks", "Add a disk", "--unused LOCAL");
         var _ = drain(node(1), "LOCAL");
         var _ = drain(node(2), "LOCAL");
         assertAccepted(drain(node(3), "LOCAL"), new NodeDraining(node(3), nowMs));
@@ -301,13 +301,13 @@ class AdminCommandDeciderTest {
             used.put(node(i), CAPACITY / 2);
         }
         var _ = advance(3_000);
-        assertRejected(drain(N0), "STANDARD becomes RS(1,2)", "Add a node or delete data");
+        assertRejected(drain(N0), "STANDARD becomes RS(1,2)", "Add a disk or delete data");
         used.replaceAll((_, _) -> CAPACITY * 2 / 5);
         var _ = advance(1_000);
         for (int i = 0; i < 3; i++) {
             assertAccepted(drain(node(i)), new NodeDraining(node(i), nowMs));
         }
-        assertRejected(drain(node(3)), "the last node");
+        assertRejected(drain(node(3)), "the last disk");
     }
 
     @Test
@@ -316,7 +316,7 @@ class AdminCommandDeciderTest {
             used.put(node(i), CAPACITY * 85 / 100);
         }
         var _ = advance(1_000);
-        assertRejected(drain(N0), "n0 holds", "the remaining nodes can accept only", "Add a node");
+        assertRejected(drain(N0), "n0 holds", "the remaining disks can accept only", "Add a disk");
         used.put(N0, CAPACITY / 100);
         var _ = advance(1_000);
         assertThat(drain(N0).reply()).isEmpty();
@@ -329,7 +329,7 @@ class AdminCommandDeciderTest {
         }
         var _ = advance(1_000);
         assertThat(drain(N0).reply()).isEmpty();
-        assertRejected(drain(node(1), "LOCAL"), "n1 holds", "the remaining nodes can accept only");
+        assertRejected(drain(node(1), "LOCAL"), "n1 holds", "the remaining disks can accept only");
         var _ = submit(new CancelDrain(id(), N0, nowMs));
         assertThat(drain(node(1), "LOCAL").reply()).isEmpty();
     }
@@ -348,10 +348,10 @@ class AdminCommandDeciderTest {
 
     @Test
     void rejectsDrainOfUnknownOrUnresponsiveNode() {
-        assertRejected(drain(node(99)), "no node n99", "node list");
+        assertRejected(drain(node(99)), "no disk n99", "machine disks");
         silent.add(N0);
         var _ = advance(10_000);
-        assertRejected(drain(N0), "is not responding", "node remove n0");
+        assertRejected(drain(N0), "is not responding", "machine remove n0");
     }
 
     @Test
@@ -394,7 +394,7 @@ class AdminCommandDeciderTest {
     void limitsNodesInMaintenanceToSmallestParity() {
         assertThat(maintain(node(0), 60_000).reply()).isEmpty();
         assertThat(maintain(node(1), 60_000).reply()).isEmpty();
-        assertRejected(maintain(node(2), 60_000), "2 other nodes", "COMPACT", "Wait");
+        assertRejected(maintain(node(2), 60_000), "2 other disks", "COMPACT", "Wait");
         assertThat(maintain(node(1), 120_000).reply()).as("extending the window").isEmpty();
     }
 
@@ -406,7 +406,7 @@ class AdminCommandDeciderTest {
         silent.add(N0);
         var _ = advance(5_000);
         assertAccepted(submit(new RemoveNode(id(), N0, nowMs)), new NodeRemoved(N0, nowMs));
-        assertRejected(drain(N0), "no node n0");
+        assertRejected(drain(N0), "no disk n0");
         assertThat(health(N0).shardsAvailable()).isFalse();
         silent.clear();
         assertThat(advance(1_000))
@@ -452,9 +452,9 @@ class AdminCommandDeciderTest {
 
     @Test
     void rejectsUnsuitableSuccessor() {
-        assertRejected(replace(N0, node(99)), "no node n99");
-        assertRejected(replace(N0, N0), "no node n0 to replace");
-        assertRejected(replace(node(99), N0), "no node n99", "node list");
+        assertRejected(replace(N0, node(99)), "no disk n99");
+        assertRejected(replace(N0, N0), "no disk n0 to replace");
+        assertRejected(replace(node(99), N0), "no disk n99", "machine disks");
         var _ = maintain(node(1), 60_000);
         assertRejected(replace(N0, node(1)), "n1 does not accept shards");
         assertRejected(replace(node(1), N0), "n1 is in maintenance");
@@ -505,7 +505,7 @@ class AdminCommandDeciderTest {
         nodes = 13; // Four nodes in dc0 and three in dc1.
         var _ = advance(3_000);
         assertAccepted(drain(N0), new NodeDraining(N0, nowMs));
-        assertRejected(drain(node(1)), "COMPACT@dc0+dc1 needs 6 nodes", "--unused COMPACT@dc0+dc1");
+        assertRejected(drain(node(1)), "COMPACT@dc0+dc1 needs 6 disks", "--unused COMPACT@dc0+dc1");
         assertAccepted(drain(node(2)), new NodeDraining(node(2), nowMs));
         assertAccepted(drain(node(1), "COMPACT@dc0+dc1"), new NodeDraining(node(1), nowMs));
     }

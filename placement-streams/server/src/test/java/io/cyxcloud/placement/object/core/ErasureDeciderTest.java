@@ -18,19 +18,20 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteMethod;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.EventHold;
 import io.cyxcloud.events.value.LockMode;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.RetentionPeriod;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.Arrays;
 import java.util.Collections;
@@ -60,16 +61,23 @@ class ErasureDeciderTest {
     private static ObjectCommitted committed(ObjectVersion version, long sequence) {
         long number = version.id().value().getLeastSignificantBits();
         return new ObjectCommitted(
-                command(number), BUCKET, "k", version, null, sequence, sequence == 0);
+                command(number),
+                BUCKET,
+                "k",
+                version,
+                null,
+                sequence,
+                sequence == 0,
+                RequestOrigin.UNKNOWN);
     }
 
     private static ObjectDeleted deleted(long number, long sequence) {
-        return new ObjectDeleted(BUCKET, "k", id(number), LOG_MS, sequence);
+        return new ObjectDeleted(BUCKET, "k", id(number), LOG_MS, sequence, RequestOrigin.UNKNOWN);
     }
 
     private static ObjectErased erased(long... numbers) {
         List<VersionId> versions = Arrays.stream(numbers).mapToObj(ErasureDeciderTest::id).toList();
-        return new ObjectErased(BUCKET, "k", versions, "somebody", LOG_MS);
+        return new ObjectErased(BUCKET, "k", versions, "somebody", LOG_MS, RequestOrigin.UNKNOWN);
     }
 
     private static ObjectState withPast(ObjectState state, ObjectVersion... versions) {
@@ -115,7 +123,9 @@ class ErasureDeciderTest {
 
     @Test
     void erasingOneVersionKeepsOthersAndDeleteMarkers() {
-        var marker = new DeleteMarkerCreated(command(3), BUCKET, "k", id(3), 3, false, 9);
+        var marker =
+                new DeleteMarkerCreated(
+                        command(3), BUCKET, "k", id(3), 3, false, 9, RequestOrigin.UNKNOWN);
         ObjectState state =
                 given(VERSIONED, committed(version(1, 5), 1), committed(version(2, 5), 2), marker);
         assertThat(erase(state, new ExactVersion(1, id(1)), false).events())
@@ -129,13 +139,19 @@ class ErasureDeciderTest {
 
     @Test
     void lockedVersionBlocksEntireErasure() {
-        ObjectVersion held = version(1, 5).withLegalHold(true);
+        ObjectVersion held = version(1, 5).withAttributes(old -> old.withLegalHold(true));
         ObjectVersion governed =
-                version(1, 5).withRetention(new Retention(LockMode.GOVERNANCE, LOG_MS + 1));
+                version(1, 5)
+                        .withAttributes(old ->
+                                old.withRetention(new Retention(LockMode.GOVERNANCE, LOG_MS + 1)));
         ObjectVersion compliant =
-                version(1, 5).withRetention(new Retention(LockMode.COMPLIANCE, LOG_MS + 1));
+                version(1, 5)
+                        .withAttributes(old ->
+                                old.withRetention(new Retention(LockMode.COMPLIANCE, LOG_MS + 1)));
         ObjectVersion expired =
-                version(1, 5).withRetention(new Retention(LockMode.COMPLIANCE, LOG_MS));
+                version(1, 5)
+                        .withAttributes(old ->
+                                old.withRetention(new Retention(LockMode.COMPLIANCE, LOG_MS)));
         assertRejected(erase(locked(held), null, true), Rejection.OBJECT_LOCKED, "a legal hold");
         assertRejected(erase(locked(compliant), null, true), Rejection.OBJECT_LOCKED, "compliance");
         assertRejected(erase(locked(governed), null, false), Rejection.OBJECT_LOCKED, "governance");
@@ -148,10 +164,14 @@ class ErasureDeciderTest {
         RetentionPeriod day = new RetentionPeriod(1, 0);
         ObjectVersion compliant =
                 version(1, 5)
-                        .withRetention(new Retention(LockMode.COMPLIANCE, 0, EventHold.ON, day));
+                        .withAttributes(old ->
+                                old.withRetention(
+                                        new Retention(LockMode.COMPLIANCE, 0, EventHold.ON, day)));
         ObjectVersion governed =
                 version(1, 5)
-                        .withRetention(new Retention(LockMode.GOVERNANCE, 0, EventHold.ON, day));
+                        .withAttributes(old ->
+                                old.withRetention(
+                                        new Retention(LockMode.GOVERNANCE, 0, EventHold.ON, day)));
         assertRejected(erase(locked(compliant), null, true), Rejection.OBJECT_LOCKED, "event hold");
         assertRejected(erase(locked(governed), null, false), Rejection.OBJECT_LOCKED, "event hold");
         assertThat(erase(locked(governed), null, true).events()).hasSize(3);
@@ -207,7 +227,7 @@ class ErasureDeciderTest {
     @Test
     void rejectsRestoreFromBeforeErasure() {
         ObjectState erased = given().withHistory(new KeyHistory(List.of(), Set.of(), 500));
-        assertRejected(restore(erased, 500), Rejection.NO_SUCH_VERSION, "erased at");
+        assertRejected(restore(erased, 500), Rejection.NO_SUCH_VERSION, "purged at");
         assertThat(restore(erased, 501).events()).hasSize(1);
         assertThat(restore(erased, 0).events()).as("a write of new data").hasSize(1);
     }
@@ -222,7 +242,8 @@ class ErasureDeciderTest {
                         version(5, 5),
                         new Always(),
                         WriteMethod.PUT,
-                        restoredMs),
+                        restoredMs,
+                        List.of()),
                 LOG_MS);
     }
 }

@@ -28,6 +28,7 @@ import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
 import io.cyxcloud.events.value.EventHold;
 import io.cyxcloud.events.value.LockMode;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.RetentionPeriod;
 import io.cyxcloud.events.value.VersionId;
@@ -75,12 +76,26 @@ class ExpiryDeciderTest {
 
     private static ObjectCommitted committed(long number) {
         return new ObjectCommitted(
-                command(number), BUCKET, "k", version(number, 10), null, number, false);
+                command(number),
+                BUCKET,
+                "k",
+                version(number, 10),
+                null,
+                number,
+                false,
+                RequestOrigin.UNKNOWN);
     }
 
     private static DeleteMarkerCreated marked(long number, long atMs) {
         return new DeleteMarkerCreated(
-                command(number), BUCKET, "k", id(number), number, false, atMs);
+                command(number),
+                BUCKET,
+                "k",
+                id(number),
+                number,
+                false,
+                atMs,
+                RequestOrigin.UNKNOWN);
     }
 
     private static VersionId id(long number) {
@@ -101,7 +116,7 @@ class ExpiryDeciderTest {
     }
 
     private static ObjectDeleted deleted(long number, long atMs) {
-        return new ObjectDeleted(BUCKET, "k", id(number), atMs, number);
+        return new ObjectDeleted(BUCKET, "k", id(number), atMs, number, RequestOrigin.UNKNOWN);
     }
 
     @Test
@@ -124,7 +139,15 @@ class ExpiryDeciderTest {
         ObjectState state = given(rules(BucketVersioning.ENABLED, CURRENT), committed(1));
         assertThat(expire(state, null, 3_001))
                 .containsExactly(
-                        new DeleteMarkerCreated(command(99), BUCKET, "k", id(99), 2, false, 3_001));
+                        new DeleteMarkerCreated(
+                                command(99),
+                                BUCKET,
+                                "k",
+                                id(99),
+                                2,
+                                false,
+                                3_001,
+                                RequestOrigin.UNKNOWN));
         ObjectState after = ObjectFold.apply(state, marked(2, 3_001));
         assertThat(expire(after, null, 9_000)).isEmpty();
     }
@@ -169,16 +192,24 @@ class ExpiryDeciderTest {
         Retention retention = new Retention(LockMode.GOVERNANCE, 5_000);
         ObjectState retained =
                 ObjectFold.apply(
-                        state, new ObjectRetentionSet(BUCKET, "k", id(1), 1, retention, 9));
+                        state,
+                        new ObjectRetentionSet(
+                                BUCKET, "k", id(1), 1, retention, 9, RequestOrigin.UNKNOWN));
         assertThat(expire(retained, name(1), 4_999)).isEmpty();
         assertThat(expire(retained, name(1), 5_000)).containsExactly(deleted(1, 5_000));
         ObjectState held =
-                ObjectFold.apply(state, new ObjectLegalHoldSet(BUCKET, "k", id(1), 1, true, 9));
+                ObjectFold.apply(
+                        state,
+                        new ObjectLegalHoldSet(
+                                BUCKET, "k", id(1), 1, true, 9, RequestOrigin.UNKNOWN));
         assertThat(expire(held, name(1), 9_000)).isEmpty();
         Retention hold =
                 new Retention(LockMode.GOVERNANCE, 5_000, EventHold.ON, new RetentionPeriod(1, 0));
         ObjectState awaitingEvent =
-                ObjectFold.apply(state, new ObjectRetentionSet(BUCKET, "k", id(1), 1, hold, 9));
+                ObjectFold.apply(
+                        state,
+                        new ObjectRetentionSet(
+                                BUCKET, "k", id(1), 1, hold, 9, RequestOrigin.UNKNOWN));
         assertThat(expire(awaitingEvent, name(1), 1L << 40)).isEmpty();
     }
 
@@ -188,11 +219,18 @@ class ExpiryDeciderTest {
                 given(
                         rules(BucketVersioning.ENABLED, rule(null, 0, 0, 1)),
                         new UploadStarted(
-                                command(1), BUCKET, "k", upload(1), Given.TEMPLATE, 2_000));
+                                command(1),
+                                BUCKET,
+                                "k",
+                                upload(1),
+                                Given.TEMPLATE,
+                                2_000,
+                                RequestOrigin.UNKNOWN));
         ExpireUpload expire = new ExpireUpload(command(99), BUCKET, "k", upload(1));
         assertThat(when(state, expire, 2_999)).isEmpty();
         assertThat(when(state, expire, 3_000))
-                .containsExactly(new UploadAborted(BUCKET, "k", upload(1), 3_000));
+                .containsExactly(
+                        new UploadAborted(BUCKET, "k", upload(1), 3_000, RequestOrigin.UNKNOWN));
         assertThat(when(given(), expire, 3_000)).as("the upload no longer exists").isEmpty();
     }
 }

@@ -2,8 +2,11 @@ package io.cyxcloud.placement.object.core;
 
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkDegraded;
 import io.cyxcloud.events.chunk.ChunkLayout;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectTemplate;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.UploadPart;
@@ -28,7 +31,10 @@ public final class Given {
     public static final BucketId BUCKET = new BucketId(id(1));
     public static final ObjectTemplate TEMPLATE =
             new ObjectTemplate(
-                    "STANDARD", Map.of("content-type", "text/plain"), Map.of("a", "b"), null);
+                    ObjectAttributes.DEFAULT.withMetadata(
+                            Map.of("content-type", "text/plain"), Map.of("a", "b")),
+                    null,
+                    null);
 
     private Given() {}
 
@@ -71,15 +77,10 @@ public final class Given {
 
     public static ObjectVersion version(long number, long lengthBytes) {
         return new ObjectVersion(
-                new VersionId(id(number)),
-                lengthBytes,
-                etag(number),
-                1_000 + number,
-                "STANDARD",
-                Map.of(),
-                Map.of(),
-                Map.of(),
-                new Streamed(List.of(stream(number, lengthBytes))));
+                new ObjectIdentity(new VersionId(id(number)), 1_000 + number),
+                ObjectContent.withoutParts(
+                        etag(number), Map.of(), new Streamed(List.of(stream(number, lengthBytes)))),
+                ObjectAttributes.DEFAULT);
     }
 
     /** Returns an inline body with content that is unique to {@code number}. */

@@ -28,13 +28,14 @@ import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteMethod;
-import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.value.LockMode;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.List;
 import java.util.Map;
@@ -198,7 +199,7 @@ class NotificationDeriverTest {
         var _ = when(commit);
         var event =
                 new ObjectEvent.ObjectTransitioned(
-                        BUCKET, "k", commit.version().id(), 0, "GLACIER");
+                        BUCKET, "k", commit.version().id(), 0, "GLACIER", RequestOrigin.UNKNOWN);
         assertThat(NotificationDeriver.derive(state, commit, List.of(event), 1, 9))
                 .containsExactly(
                         new ObjectNotification(

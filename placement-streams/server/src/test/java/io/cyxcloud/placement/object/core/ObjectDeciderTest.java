@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.object.ChecksumType;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AbortUpload;
@@ -39,14 +40,15 @@ import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteCondition.IfAbsent;
 import io.cyxcloud.events.object.WriteCondition.IfEtag;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
-import io.cyxcloud.events.query.ObjectReply.PartitionFenced;
-import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectWritten;
+import io.cyxcloud.placement.api.query.ObjectReply.PartitionFenced;
+import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.Arrays;
 import java.util.List;
@@ -68,7 +70,15 @@ class ObjectDeciderTest {
     }
 
     private static ObjectCommitted committed(long number) {
-        return new ObjectCommitted(command(number), BUCKET, "k", version(number, 10), null);
+        return new ObjectCommitted(
+                command(number),
+                BUCKET,
+                "k",
+                version(number, 10),
+                null,
+                0,
+                true,
+                RequestOrigin.UNKNOWN);
     }
 
     private static CommitObject commit(long number, WriteCondition condition) {
@@ -149,7 +159,13 @@ class ObjectDeciderTest {
                 .isEqualTo(
                         Decision.of(
                                 new ObjectAccepted(),
-                                new ObjectDeleted(BUCKET, "k", new VersionId(Given.id(1)), 7)));
+                                new ObjectDeleted(
+                                        BUCKET,
+                                        "k",
+                                        new VersionId(Given.id(1)),
+                                        7,
+                                        0,
+                                        RequestOrigin.UNKNOWN)));
     }
 
     @Test
@@ -210,7 +226,8 @@ class ObjectDeciderTest {
                         ObjectCommitted.class,
                         event -> {
                             assertThat(event.fromUpload()).isEqualTo(upload(1));
-                            assertThat(event.version().headers()).isEqualTo(TEMPLATE.headers());
+                            assertThat(event.version().attributes().headers())
+                                    .isEqualTo(TEMPLATE.attributes().headers());
                             assertThat(((Streamed) event.version().body()).streams()).hasSize(3);
                         });
         assertThat(decision.events().get(1)).isInstanceOf(UploadCompleted.class);
@@ -225,14 +242,21 @@ class ObjectDeciderTest {
     @Test
     void derivesUploadChecksumFromParts() {
         UploadChecksum rule = new UploadChecksum("CRC32", ChecksumType.COMPOSITE);
-        ObjectTemplate template = new ObjectTemplate("STANDARD", Map.of(), Map.of(), rule);
+        ObjectTemplate template = new ObjectTemplate(ObjectAttributes.DEFAULT, rule, null);
         UploadPart plain = part(1, 11, 5 * MIB);
         UploadPart part =
                 new UploadPart(1, plain.etag(), 5, Map.of("CRC32", "AAAAAA=="), plain.stream());
         ObjectState state =
                 given(
-                        new UploadStarted(command(40), BUCKET, "k", upload(1), template, 7),
-                        new PartCommitted(BUCKET, "k", upload(1), part));
+                        new UploadStarted(
+                                command(40),
+                                BUCKET,
+                                "k",
+                                upload(1),
+                                template,
+                                7,
+                                RequestOrigin.UNKNOWN),
+                        new PartCommitted(BUCKET, "k", upload(1), part, RequestOrigin.UNKNOWN));
         // The CRC-32 of four zero bytes.
         assertThat(when(state, complete(1)).reply())
                 .isInstanceOfSatisfying(
@@ -250,7 +274,7 @@ class ObjectDeciderTest {
     @Test
     void anObjectOfTenThousandPartsFitsIntoARecord() {
         UploadChecksum rule = new UploadChecksum("SHA512", ChecksumType.COMPOSITE);
-        ObjectTemplate template = new ObjectTemplate("STANDARD", Map.of(), Map.of(), rule);
+        ObjectTemplate template = new ObjectTemplate(ObjectAttributes.DEFAULT, rule, null);
         Map<String, String> sha = Map.of("SHA512", "A".repeat(86) + "==");
         int[] numbers = IntStream.rangeClosed(1, UploadPart.NUMBER_MAX).toArray();
         Map<Integer, UploadPart> parts = new TreeMap<>();
@@ -259,7 +283,16 @@ class ObjectDeciderTest {
             parts.put(number, new UploadPart(number, plain.etag(), 5, sha, plain.stream()));
         }
         var version = UploadAssembly.assemble(template, parts, complete(numbers));
-        var event = new ObjectCommitted(command(50), BUCKET, "k", version, upload(1));
+        var event =
+                new ObjectCommitted(
+                        command(50),
+                        BUCKET,
+                        "k",
+                        version,
+                        upload(1),
+                        0,
+                        true,
+                        RequestOrigin.UNKNOWN);
         assertThat(AvroCodec.forEvents(ObjectEvent.class).encode(event))
                 .hasSizeBetween(1 << 20, Topics.RECORD_BYTES_MAX * 9 / 10);
     }
@@ -304,7 +337,10 @@ class ObjectDeciderTest {
 
     @Test
     void rejectsCommandsForAbortedUpload() {
-        ObjectState aborted = given(started(), new UploadAborted(BUCKET, "k", upload(1), 8));
+        ObjectState aborted =
+                given(
+                        started(),
+                        new UploadAborted(BUCKET, "k", upload(1), 8, RequestOrigin.UNKNOWN));
         assertRejected(when(aborted, complete(1)), Rejection.NO_SUCH_UPLOAD);
         assertRejected(
                 when(aborted, new AbortUpload(command(6), BUCKET, "k", upload(1), 9)),
@@ -333,11 +369,13 @@ class ObjectDeciderTest {
     }
 
     private static UploadStarted started() {
-        return new UploadStarted(command(40), BUCKET, "k", upload(1), TEMPLATE, 7);
+        return new UploadStarted(
+                command(40), BUCKET, "k", upload(1), TEMPLATE, 7, RequestOrigin.UNKNOWN);
     }
 
     private static PartCommitted partCommitted(int number, long content, long lengthBytes) {
-        return new PartCommitted(BUCKET, "k", upload(1), part(number, content, lengthBytes));
+        return new PartCommitted(
+                BUCKET, "k", upload(1), part(number, content, lengthBytes), RequestOrigin.UNKNOWN);
     }
 
     private static CompleteUpload complete(int... numbers) {

@@ -32,19 +32,20 @@ import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteCondition.IfAbsent;
 import io.cyxcloud.events.object.WriteCondition.IfEtag;
-import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.state.MarkerRow;
-import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.LockMode;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectWritten;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.MarkerRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.Arrays;
 import java.util.Map;
@@ -81,16 +82,30 @@ class VersionDeciderTest {
 
     private static ObjectCommitted committed(long number, long sequence, boolean asNull) {
         return new ObjectCommitted(
-                command(number), BUCKET, "k", version(number, 10), null, sequence, asNull);
+                command(number),
+                BUCKET,
+                "k",
+                version(number, 10),
+                null,
+                sequence,
+                asNull,
+                RequestOrigin.UNKNOWN);
     }
 
     private static DeleteMarkerCreated marked(long number, long sequence, boolean asNull) {
         return new DeleteMarkerCreated(
-                command(number), BUCKET, "k", id(number), sequence, asNull, 9);
+                command(number),
+                BUCKET,
+                "k",
+                id(number),
+                sequence,
+                asNull,
+                9,
+                RequestOrigin.UNKNOWN);
     }
 
     private static ObjectDeleted deleted(long number, long sequence) {
-        return new ObjectDeleted(BUCKET, "k", id(number), 9, sequence);
+        return new ObjectDeleted(BUCKET, "k", id(number), 9, sequence, RequestOrigin.UNKNOWN);
     }
 
     private static CommitObject commit(long number, WriteCondition condition) {
@@ -220,7 +235,8 @@ class VersionDeciderTest {
     void tagsAreSetOnAVersion() {
         ObjectState state = given(ENABLED, committed(1, 1, false), committed(2, 2, false));
         TagObject tag = new TagObject(command(9), BUCKET, "k", name(1, 1), Map.of("a", "b"), 9);
-        ObjectTagged tagged = new ObjectTagged(BUCKET, "k", id(1), 1, Map.of("a", "b"), 9);
+        ObjectTagged tagged =
+                new ObjectTagged(BUCKET, "k", id(1), 1, Map.of("a", "b"), 9, RequestOrigin.UNKNOWN);
         assertThat(when(state, tag))
                 .isEqualTo(Decision.of(new ObjectAccepted(name(1, 1), false), tagged));
         ObjectState after = ObjectFold.apply(state, tagged);
@@ -242,11 +258,11 @@ class VersionDeciderTest {
         ObjectState state = given(ENABLED, committed(1, 1, false), committed(2, 2, false));
         Acl acl = Acl.ofOwner("bob");
         SetObjectAcl set = new SetObjectAcl(command(9), BUCKET, "k", null, id(2), acl, 9);
-        ObjectAclSet done = new ObjectAclSet(BUCKET, "k", id(2), 2, acl, 9);
+        ObjectAclSet done = new ObjectAclSet(BUCKET, "k", id(2), 2, acl, 9, RequestOrigin.UNKNOWN);
         assertThat(when(state, set))
                 .isEqualTo(Decision.of(new ObjectAccepted(name(2, 2), false), done));
         ObjectState after = ObjectFold.apply(state, done);
-        assertThat(Objects.requireNonNull(after.row()).version().acl()).isEqualTo(acl);
+        assertThat(Objects.requireNonNull(after.row()).version().attributes().acl()).isEqualTo(acl);
         assertThat(when(after, set))
                 .isEqualTo(Decision.reply(new ObjectAccepted(name(2, 2), false)));
         assertRejected(
@@ -263,13 +279,16 @@ class VersionDeciderTest {
                 given(
                         LOCK,
                         committed(1, 1, false),
-                        new ObjectRetentionSet(BUCKET, "k", id(1), 1, GOVERNED, 9));
+                        new ObjectRetentionSet(
+                                BUCKET, "k", id(1), 1, GOVERNED, 9, RequestOrigin.UNKNOWN));
         assertRejected(when(state, delete(8, name(1, 1))), Rejection.OBJECT_LOCKED);
         assertThat(when(state, delete(8, new Always(), name(1, 1), true)).events()).hasSize(1);
         assertThat(when(state, delete(8, null)).events()).hasSize(1);
         ObjectState strict =
                 ObjectFold.apply(
-                        state, new ObjectRetentionSet(BUCKET, "k", id(1), 1, COMPLIANT, 9));
+                        state,
+                        new ObjectRetentionSet(
+                                BUCKET, "k", id(1), 1, COMPLIANT, 9, RequestOrigin.UNKNOWN));
         assertRejected(
                 when(strict, delete(8, new Always(), name(1, 1), true)), Rejection.OBJECT_LOCKED);
         DeleteObject late =
@@ -279,7 +298,8 @@ class VersionDeciderTest {
 
     @Test
     void legalHoldCannotBeBypassed() {
-        ObjectLegalHoldSet held = new ObjectLegalHoldSet(BUCKET, "k", id(1), 1, true, 9);
+        ObjectLegalHoldSet held =
+                new ObjectLegalHoldSet(BUCKET, "k", id(1), 1, true, 9, RequestOrigin.UNKNOWN);
         ObjectState state = given(LOCK, committed(1, 1, false));
         assertThat(when(state, new SetObjectLegalHold(command(9), BUCKET, "k", null, true, 9)))
                 .isEqualTo(Decision.of(new ObjectAccepted(name(1, 1), false), held));
@@ -294,7 +314,8 @@ class VersionDeciderTest {
                 given(
                         LOCK,
                         committed(1, 1, false),
-                        new ObjectRetentionSet(BUCKET, "k", id(1), 1, GOVERNED, 9));
+                        new ObjectRetentionSet(
+                                BUCKET, "k", id(1), 1, GOVERNED, 9, RequestOrigin.UNKNOWN));
         assertRejected(when(governed, retain(null, false, 9)), Rejection.OBJECT_LOCKED);
         assertRejected(when(governed, retain(COMPLIANT, false, 9)), Rejection.OBJECT_LOCKED);
         assertThat(when(governed, retain(null, true, 9)).events()).hasSize(1);
@@ -305,7 +326,9 @@ class VersionDeciderTest {
                 .hasSize(1);
         ObjectState compliant =
                 ObjectFold.apply(
-                        governed, new ObjectRetentionSet(BUCKET, "k", id(1), 1, COMPLIANT, 9));
+                        governed,
+                        new ObjectRetentionSet(
+                                BUCKET, "k", id(1), 1, COMPLIANT, 9, RequestOrigin.UNKNOWN));
         assertRejected(when(compliant, retain(null, true, 9)), Rejection.OBJECT_LOCKED);
         assertRejected(when(compliant, retain(GOVERNED, true, 9)), Rejection.OBJECT_LOCKED);
     }
@@ -316,7 +339,8 @@ class VersionDeciderTest {
                 given(
                         LOCK,
                         committed(1, 1, false),
-                        new ObjectRetentionSet(BUCKET, "k", id(1), 1, GOVERNED, 9));
+                        new ObjectRetentionSet(
+                                BUCKET, "k", id(1), 1, GOVERNED, 9, RequestOrigin.UNKNOWN));
         DeleteObject late =
                 new DeleteObject(command(8), BUCKET, "k", new Always(), 9_000, name(1, 1), false);
         assertRejected(ObjectDecider.decide(governed, late, 4_999), Rejection.OBJECT_LOCKED);
@@ -337,7 +361,7 @@ class VersionDeciderTest {
                                 command(3),
                                 BUCKET,
                                 "k",
-                                version(3, 10).withRetention(GOVERNED),
+                                version(3, 10).withAttributes(old -> old.withRetention(GOVERNED)),
                                 new Always())),
                 Rejection.LOCK_NOT_ENABLED);
     }
@@ -356,7 +380,7 @@ class VersionDeciderTest {
                 .isInstanceOfSatisfying(
                         ObjectCommitted.class,
                         event ->
-                                assertThat(event.version().retention())
+                                assertThat(event.version().attributes().retention())
                                         .isEqualTo(
                                                 new Retention(
                                                         LockMode.COMPLIANCE, 1_001 + 86_400_000L)));

@@ -194,7 +194,7 @@ class LiveStoresTest {
             assertThat(slot.tryOpen("0_0", Duration.ofMillis(10))).isEmpty();
             return stores.delay().isPresent();
         });
-        assertThat(stores.delay().orElseThrow()).contains("rows-0", "truncated", "nodes are down");
+        assertThat(stores.delay().orElseThrow()).contains("rows-0", "truncated", "disks are down");
         var retry = background(() -> slot.tryOpen("0_0", Duration.ofDays(1)).isEmpty());
         assertThat(retry.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(stores.delay()).as("a retry does not wait for the preparation").isPresent();

@@ -96,7 +96,7 @@ final class MemoryChangelog implements Changelogs, CheckpointSource {
     @Override
     public synchronized List<Image> images(String store, int partition) throws IOException {
         if (nodesDown) {
-            throw new IOException("the nodes are down");
+            throw new IOException("the disks are down");
         }
         return List.copyOf(images);
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Platform threads for disk I/O, which end when idle (D478). On a disk that hangs, a virtual thread
- * would take its carrier with it. Thread-safe.
+ * Platform threads for disk I/O, which end when idle. On a disk that hangs, a virtual thread would
+ * take its carrier with it. Thread-safe.
  */
 public final class DiskThreads {
     private static final int IDLE_SECONDS = 5;

@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes a node's background I/O yield to requests (D477). After each step, a background thread
- * waits until no request is in flight, but keeps a quarter of its time under any load. Thread-safe.
+ * Makes a node's background I/O yield to requests. After each step, a background thread waits until
+ * no request is in flight, but keeps a quarter of its time under any load. Thread-safe.
  */
 public final class RequestPriority {
     private static final int WAIT_FACTOR = 3;

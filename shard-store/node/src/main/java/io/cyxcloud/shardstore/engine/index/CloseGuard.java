@@ -25,7 +25,7 @@ public final class CloseGuard {
         lock.readLock().lock();
         try {
             if (closed) {
-                throw new ShardException(ShardFailure.UNAVAILABLE, "node is shutting down");
+                throw new ShardException(ShardFailure.UNAVAILABLE, "disk is shutting down");
             }
             return work.get();
         } catch (ShardIndex.IndexException e) {

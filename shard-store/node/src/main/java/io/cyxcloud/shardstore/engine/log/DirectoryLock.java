@@ -35,7 +35,7 @@ public final class DirectoryLock implements AutoCloseable {
             if (!tryLock(channel)) {
                 channel.close();
                 throw StorageDirectoryException.rejection(
-                        "directory " + directory + " is in use by another storage node");
+                        "directory " + directory + " is in use by another process");
             }
             return new DirectoryLock(channel);
         } catch (IOException e) {

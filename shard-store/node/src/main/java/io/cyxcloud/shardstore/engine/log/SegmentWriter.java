@@ -41,7 +41,10 @@ public final class SegmentWriter implements AutoCloseable {
      */
     private static final int BUFFER_BYTES_MAX = 1 << 20;
 
-    /** A preallocation step holds this many writes of the current size (D286). */
+    /**
+     * A preallocation step holds this many writes of the current size, so that large shards get
+     * large extents and small ones leave little space unused.
+     */
     private static final int PREALLOCATE_WRITES = 4;
 
     private static final long PREALLOCATE_BYTES_MIN = 2 << 20;
@@ -53,7 +56,7 @@ public final class SegmentWriter implements AutoCloseable {
     /** A shorter unused region is not worth a hole, which splits the file's extents. */
     private static final int HOLE_BYTES_MIN = 64 << 10;
 
-    /** A hard disk writes this in a fifth of the time of the flush that it saves (D479). */
+    /** A hard disk writes this in a fifth of the time of the flush that it saves. */
     private static final long SMALL_BATCH_BYTES_MAX = 256 << 10;
 
     private static final long ZERO_BYTES_MAX = 2 << 20;
@@ -434,7 +437,7 @@ public final class SegmentWriter implements AutoCloseable {
     @Override
     public void close() throws IOException {
         ShardException closed =
-                new ShardException(ShardFailure.UNAVAILABLE, "node is shutting down");
+                new ShardException(ShardFailure.UNAVAILABLE, "disk is shutting down");
         for (WritableSegment segment : segments) {
             segment.failReservations(closed);
             segment.trim();

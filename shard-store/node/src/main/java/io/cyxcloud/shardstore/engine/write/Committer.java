@@ -55,7 +55,7 @@ public final class Committer {
     }
 
     static ShardException shuttingDown() {
-        return new ShardException(ShardFailure.UNAVAILABLE, "node is shutting down");
+        return new ShardException(ShardFailure.UNAVAILABLE, "disk is shutting down");
     }
 
     /** Rejects further work, finishes the queued work and stops. */

@@ -1,6 +1,6 @@
 package io.cyxcloud.shardstore.reconcile.core;
 
-import io.cyxcloud.events.query.HeldShard;
+import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;

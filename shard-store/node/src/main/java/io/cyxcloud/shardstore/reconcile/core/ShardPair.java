@@ -1,7 +1,7 @@
 package io.cyxcloud.shardstore.reconcile.core;
 
+import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.query.HeldShard;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.cyxcloud.shardstore.reconcile.core.Difference.Absent;
@@ -40,5 +40,11 @@ public record ShardPair(ShardId shard, @Nullable ShardStat onDisk, @Nullable Hel
         return known.state() == ShardState.STORED
                 ? Optional.empty()
                 : Optional.of(new Uncounted(shard, onDisk, known.state()));
+    }
+
+    /** Returns whether the disk has a shard of a live chunk that the log has no report of. */
+    public boolean isUnacknowledged() {
+        return difference().orElse(null) instanceof Uncounted uncounted
+                && uncounted.recordedState() == ShardState.NOT_SEEN;
     }
 }

@@ -2,8 +2,8 @@ package io.cyxcloud.shardstore.reconcile.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.query.HeldShard;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ShardId;

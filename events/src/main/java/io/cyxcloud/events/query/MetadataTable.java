@@ -1,9 +1,0 @@
-package io.cyxcloud.events.query;
-
-/** The partitioned metadata tables. */
-public enum MetadataTable {
-    BUCKETS,
-    OBJECTS,
-    CHUNKS,
-    IDENTITY
-}

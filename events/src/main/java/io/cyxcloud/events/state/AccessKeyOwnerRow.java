@@ -1,8 +1,0 @@
-package io.cyxcloud.events.state;
-
-/**
- * Maps an access key to its user.
- *
- * @param user name of the user that owns the key
- */
-public record AccessKeyOwnerRow(String user) {}

@@ -1,6 +1,0 @@
-package io.cyxcloud.events.state;
-
-import io.cyxcloud.events.bucket.BucketRules;
-
-/** An object partition's copy of a bucket's rules. */
-public record RulesRow(BucketRules rules) {}

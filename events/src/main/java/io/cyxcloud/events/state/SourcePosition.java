@@ -1,4 +1,0 @@
-package io.cyxcloud.events.state;
-
-/** The last command of an object partition whose stream events have been folded. */
-public record SourcePosition(int partition, long offset) {}

@@ -1,8 +1,0 @@
-package io.cyxcloud.events.state;
-
-/**
- * The latest watermark received from an object partition.
- *
- * @param watermarkMs the watermark, Unix ms
- */
-public record WatermarkRow(int partitionCount, long watermarkMs) {}

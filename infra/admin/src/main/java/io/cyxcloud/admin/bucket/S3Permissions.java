@@ -1,0 +1,200 @@
+package io.cyxcloud.admin.bucket;
+
+import io.cyxcloud.admin.api.AdminCluster;
+import io.cyxcloud.admin.api.AdminException;
+import io.cyxcloud.admin.api.Caller;
+import io.cyxcloud.events.object.Encryption;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.s3.auth.AuthorizedBucket;
+import io.cyxcloud.s3.auth.BucketAccessCache;
+import io.cyxcloud.s3.auth.RequestAuthorizer;
+import io.cyxcloud.s3.auth.RequiredPermission;
+import io.cyxcloud.s3.auth.core.Authentication;
+import io.cyxcloud.s3.auth.core.PayloadMode;
+import io.cyxcloud.s3.auth.core.SigningMethod;
+import io.cyxcloud.s3.encryption.BodyEncryption;
+import io.cyxcloud.s3.policy.core.Action;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.Regions;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.protocol.core.UriCodec;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Evaluates a caller's S3 permissions in one bucket, with the gateway's own code. Blocking and
+ * thread-safe.
+ */
+public final class S3Permissions {
+    private final RequestAuthorizer authorizer;
+    private final Metadata metadata;
+    private final BucketRow bucket;
+    private final Supplier<S3Permissions> current;
+
+    /** Takes the cache of bucket policies, and the bucket's current row. */
+    public S3Permissions(
+            Metadata metadata,
+            BucketAccessCache policies,
+            Regions regions,
+            Caller caller,
+            BucketRow bucket) {
+        this.metadata = metadata.pinnedTo(bucket);
+        this.bucket = bucket;
+        this.current =
+                () ->
+                        new S3Permissions(
+                                metadata,
+                                policies,
+                                regions,
+                                caller.refreshed(),
+                                BucketRoutes.require(metadata, bucket.name()));
+        // The headers and parameters of an admin request must not satisfy conditions on S3
+        // requests.
+        this.authorizer =
+                new RequestAuthorizer(
+                        policies,
+                        new Authentication.Unchained(
+                                caller.credential(),
+                                new SigningMethod(
+                                        SigningMethod.Version.V4,
+                                        SigningMethod.Location.HEADER,
+                                        caller.nowMs()),
+                                new PayloadMode.Unsigned()),
+                        RequestHead.of("GET", "/", Headers.of(Map.of())),
+                        caller.peer(),
+                        regions,
+                        caller.nowMs(),
+                        false,
+                        () -> {});
+    }
+
+    /**
+     * Returns the permissions in a bucket, or throws {@link AdminException} if it does not exist.
+     */
+    public static S3Permissions of(AdminCluster cluster, Caller caller, String bucket)
+            throws IOException, InterruptedException {
+        return of(cluster, caller, BucketRoutes.require(cluster.metadata(), bucket));
+    }
+
+    public static S3Permissions of(AdminCluster cluster, Caller caller, BucketRow bucket)
+            throws IOException, InterruptedException {
+        Metadata metadata = cluster.metadata();
+        return new S3Permissions(
+                metadata,
+                cluster.shared(BucketAccessCache.class, () -> new BucketAccessCache(metadata)),
+                Regions.of(cluster.config().gateway().region()),
+                caller,
+                bucket);
+    }
+
+    /** Returns the permissions under the caller's and the bucket's current policies. */
+    public S3Permissions refreshed() {
+        return current.get();
+    }
+
+    public BucketRow bucket() {
+        return bucket;
+    }
+
+    /** Returns whether an action is allowed. The key is null for an action on the bucket. */
+    public boolean allows(Action action, @Nullable String key) {
+        return authorizer.allows(bucket, List.of(new RequiredPermission(action, key, null, false)));
+    }
+
+    /** Returns whether the current keys with a prefix may be listed. */
+    public boolean mayList(String prefix) {
+        return authorizer.allows(bucket, List.of(RequiredPermission.forListing(prefix)));
+    }
+
+    /**
+     * Returns whether the keys with a prefix may be listed, without a delimiter, as of a past time.
+     */
+    public boolean mayListHistory(String prefix) {
+        return authorizer.allows(
+                bucket,
+                Stream.of(Action.LIST_BUCKET, Action.LIST_BUCKET_VERSIONS, Action.LIST_BUCKET_AS_OF)
+                        .map(action ->
+                                new RequiredPermission(
+                                        action, null, null, false, false, prefix, null, null))
+                        .toList());
+    }
+
+    /** Returns whether a past state may be read, as GetObject with a time decides it. */
+    public boolean mayReadPast(String key, ObjectRow row, List<Map<String, String>> latestTags) {
+        List<Action> actions =
+                List.of(Action.GET_OBJECT, Action.GET_OBJECT_VERSION, Action.GET_OBJECT_AS_OF);
+        AuthorizedBucket target =
+                new AuthorizedBucket(
+                        metadata,
+                        authorizer,
+                        bucket.name(),
+                        null,
+                        actions.stream()
+                                .map(action ->
+                                        RequiredPermission.onObject(action, key, null)
+                                                .deferredUntilLookup())
+                                .toList());
+        try {
+            target.authorizeFoundAsOf(
+                    row.version().attributes().acl(),
+                    Stream.concat(Stream.of(row.version().attributes().tags()), latestTags.stream())
+                            .toList(),
+                    row.name().text());
+            return true;
+        } catch (S3Exception e) {
+            if (e.error() != S3Error.ACCESS_DENIED) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /**
+     * Returns whether a version may be written again, as a PutObject with its tags, encryption and
+     * storage class.
+     */
+    public boolean mayWrite(String key, ObjectVersion version) {
+        Map<String, String> headers =
+                new HashMap<>(Map.of("x-amz-storage-class", version.attributes().storageClass()));
+        List<RequiredPermission> required =
+                new ArrayList<>(
+                        List.of(new RequiredPermission(Action.PUT_OBJECT, key, null, true)));
+        headers.putAll(
+                version.attributes().encryption() instanceof Encryption.CustomerKeyEncryption
+                        ? Map.of("x-amz-server-side-encryption-customer-algorithm", "AES256")
+                        : BodyEncryption.responseHeadersFor(version.attributes().encryption()));
+        if (!version.attributes().tags().isEmpty()) {
+            headers.put(
+                    "x-amz-tagging",
+                    version.attributes().tags().entrySet().stream()
+                            .map(tag ->
+                                    UriCodec.encode(tag.getKey())
+                                            + "="
+                                            + UriCodec.encode(tag.getValue()))
+                            .collect(Collectors.joining("&")));
+            required.add(new RequiredPermission(Action.PUT_OBJECT_TAGGING, key, null, true));
+        }
+        return new RequestAuthorizer(
+                        authorizer.policies(),
+                        authorizer.authentication(),
+                        RequestHead.of("PUT", "/", Headers.of(headers)),
+                        authorizer.peer(),
+                        authorizer.regions(),
+                        authorizer.nowMs(),
+                        false,
+                        () -> {})
+                .allows(bucket, required);
+    }
+}

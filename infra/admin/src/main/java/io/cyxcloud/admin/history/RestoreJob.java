@@ -1,0 +1,177 @@
+package io.cyxcloud.admin.history;
+
+import io.cyxcloud.admin.api.AdminCluster;
+import io.cyxcloud.admin.api.Caller;
+import io.cyxcloud.admin.bucket.S3Permissions;
+import io.cyxcloud.admin.history.HistoryApi.RestoreResult;
+import io.cyxcloud.admin.job.Jobs;
+import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.jobs.engine.JobRun;
+import io.cyxcloud.jobs.engine.JobStore;
+import io.cyxcloud.jobs.engine.JobWork;
+import io.cyxcloud.jobs.snapshot.RestorePlan;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.restore.PointInTimeRestore;
+import io.cyxcloud.placement.restore.RestoreStep;
+import io.cyxcloud.placement.restore.core.ListingDiff;
+import io.cyxcloud.s3.policy.core.Action;
+import io.cyxcloud.s3.policy.core.PolicyRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/**
+ * Restores a time or a snapshot page by page, or previews that. It changes only the keys that its
+ * caller's current S3 permissions allow, and reports the others.
+ */
+public final class RestoreJob {
+    private static final int PREVIEW_LISTED_MAX = 500;
+
+    /** These are part of every save of the job. */
+    private static final int LISTED_MAX = 20;
+
+    private final PointInTimeRestore restore;
+    private final RestorePlan plan;
+    private final Supplier<S3Permissions> permissions;
+    private volatile RestoreResult at;
+    private boolean isComplete;
+
+    private RestoreJob(
+            PointInTimeRestore restore,
+            RestorePlan plan,
+            Supplier<S3Permissions> permissions,
+            RestoreResult start) {
+        this.restore = restore;
+        this.plan = plan;
+        this.permissions = permissions;
+        this.at = start;
+    }
+
+    /** Returns the work of a dry run. */
+    static Jobs.Work preview(
+            PointInTimeRestore restore, RestorePlan plan, Supplier<S3Permissions> permissions) {
+        return progress -> {
+            var job = new RestoreJob(restore, plan, permissions, RestoreResult.START);
+            while (!job.isComplete) {
+                job.lines(job.nextPage(ListQuery.KEYS_MAX, true)).forEach(progress::print);
+                progress.set(job.at.count(), 0);
+            }
+            return new Jobs.Outcome(
+                    "%d changes planned, %d skipped".formatted(job.at.changed(), job.at.skipped()),
+                    job.at);
+        };
+    }
+
+    /** Returns the work of a restore in a worker. */
+    public static JobWork open(AdminCluster cluster, JobRun run)
+            throws IOException, InterruptedException {
+        RestorePlan plan = run.parameters(RestorePlan.class);
+        var job =
+                new RestoreJob(
+                        plan.open(run.metadata(), run.bucket()),
+                        plan,
+                        permissionsOf(cluster, run),
+                        JobStore.cursor(run.job(), RestoreResult.class)
+                                .orElse(RestoreResult.START));
+        return new JobWork() {
+            @Override
+            public Optional<Duration> step() throws IOException, InterruptedException {
+                List<RestoreStep> page =
+                        job.nextPage(run.limit().budget(ListQuery.KEYS_MAX), false);
+                for (String line : job.lines(page)) {
+                    run.print(line);
+                }
+                if (job.isComplete) {
+                    return Optional.empty();
+                }
+                run.limit().acquire(page.size());
+                return Optional.of(Duration.ZERO);
+            }
+
+            @Override
+            public RestoreResult cursor() {
+                return job.at;
+            }
+        };
+    }
+
+    private static Supplier<S3Permissions> permissionsOf(AdminCluster cluster, JobRun run)
+            throws IOException, InterruptedException {
+        Caller caller = StoredCaller.of(cluster, run.job());
+        S3Permissions first = S3Permissions.of(cluster, caller, run.bucket());
+        String action = HistoryApi.RESTORE.action();
+        return () -> {
+            for (String resource : List.of("*", PolicyRequest.arn(first.bucket().name()))) {
+                if (caller.refreshed().isDenied(action, resource)) {
+                    throw caller.denial(action, resource);
+                }
+            }
+            return first.refreshed();
+        };
+    }
+
+    /** Advances the cursor by a page, and returns its steps. */
+    private List<RestoreStep> nextPage(int changesMax, boolean dryRun) {
+        RestoreResult before = at;
+        ListingDiff diff = restore.changes(plan.prefix(), before.after(), changesMax);
+        List<RestoreStep> page =
+                diff.changes().stream()
+                        .filter(change -> plan.key() == null || plan.key().equals(change.key()))
+                        .gather(Gatherers.windowFixed(PointInTimeRestore.KEYS_IN_FLIGHT_MAX))
+                        .flatMap(batch ->
+                                restore.undo(batch, guard(permissions.get()), dryRun).stream())
+                        .toList();
+        String last = diff.next();
+        // A single key is the first that has its prefix.
+        isComplete = last == null || plan.key() != null;
+        List<RestoreStep> changed = page.stream().filter(RestoreStep::changes).toList();
+        List<RestoreStep> skipped = page.stream().filter(step -> !step.changes()).toList();
+        int listedMax = dryRun ? PREVIEW_LISTED_MAX : LISTED_MAX;
+        at =
+                new RestoreResult(
+                        last != null
+                                ? last
+                                : page.isEmpty() ? before.after() : page.getLast().key(),
+                        before.count() + diff.scannedCount(),
+                        before.changed() + changed.size(),
+                        before.skipped() + skipped.size(),
+                        Stream.concat(before.firstChanged().stream(), changed.stream())
+                                .limit(listedMax)
+                                .toList(),
+                        Stream.concat(before.firstSkipped().stream(), skipped.stream())
+                                .limit(listedMax)
+                                .toList());
+        return page;
+    }
+
+    private List<String> lines(List<RestoreStep> page) {
+        return plan.printsSteps() ? page.stream().map(Json::text).toList() : List.of();
+    }
+
+    private static PointInTimeRestore.Guard guard(S3Permissions permissions) {
+        return (key, found, annotations, current) -> {
+            ObjectRow past = found.row();
+            if (past == null) {
+                return permissions.allows(Action.DELETE_OBJECT, key);
+            }
+            // With the same content, the new version can get the locks of the current one.
+            ObjectAttributes kept =
+                    current != null && current.version().etag().equals(past.version().etag())
+                            ? current.version().attributes()
+                            : ObjectAttributes.DEFAULT;
+            return permissions.mayReadPast(key, past, found.latestTags())
+                    && permissions.mayWrite(key, past.version())
+                    && (annotations.isEmpty()
+                            || permissions.allows(Action.PUT_OBJECT_ANNOTATION, key))
+                    && (kept.retention() == null
+                            || permissions.allows(Action.PUT_OBJECT_RETENTION, key))
+                    && (!kept.legalHold() || permissions.allows(Action.PUT_OBJECT_LEGAL_HOLD, key));
+        };
+    }
+}

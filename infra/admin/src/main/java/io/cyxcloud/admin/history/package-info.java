@@ -1,0 +1,5 @@
+/** The admin endpoints for history, restores and erasure. */
+@NullMarked
+package io.cyxcloud.admin.history;
+
+import org.jspecify.annotations.NullMarked;

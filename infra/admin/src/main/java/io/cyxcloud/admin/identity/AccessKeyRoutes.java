@@ -1,0 +1,160 @@
+package io.cyxcloud.admin.identity;
+
+import io.cyxcloud.admin.api.AdminException;
+import io.cyxcloud.admin.api.Caller;
+import io.cyxcloud.admin.api.Endpoint;
+import io.cyxcloud.admin.api.Route;
+import io.cyxcloud.events.identity.EncryptedSecret;
+import io.cyxcloud.events.identity.Entity;
+import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
+import io.cyxcloud.events.identity.IdentityCommand.DeleteAccessKey;
+import io.cyxcloud.events.identity.IdentityCommand.SetAccessKeyStatus;
+import io.cyxcloud.events.identity.IdentityLimits;
+import io.cyxcloud.events.identity.UserRow;
+import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.identity.AccessKeyPair;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Implements the endpoints for access keys. */
+record AccessKeyRoutes(Identities identities) {
+    /** Admits the secrets of MinIO and AWS. Credentials files cannot hold all other characters. */
+    private static final Pattern SECRET = Pattern.compile("[!-~]{8,128}");
+
+    List<Route<?, ?>> routes() {
+        return List.of(
+                new Route<>(
+                        UserApi.LIST_KEYS,
+                        user -> identities.arn(Entity.user(user.name())),
+                        (_, user) -> list(identities.user(user.name()))),
+                new Route<>(
+                        UserApi.CREATE_KEY,
+                        key -> identities.arn(Entity.user(key.name())),
+                        (caller, key) -> create(caller, key.name(), pair(key))),
+                new Route<>(UserApi.UPDATE_KEY, key -> userArn(key.accessKey()), this::update),
+                new Route<>(UserApi.DELETE_KEY, key -> userArn(key.accessKey()), this::delete),
+                Route.of(
+                        UserApi.LIST_OWN_KEYS,
+                        (caller, _) -> list(self(caller, UserApi.LIST_KEYS))),
+                Route.of(
+                        UserApi.CREATE_OWN_KEY,
+                        (caller, _) ->
+                                create(
+                                        caller,
+                                        self(caller, UserApi.CREATE_KEY).name(),
+                                        AccessKeyPair.generate())),
+                Route.of(
+                        UserApi.UPDATE_OWN_KEY,
+                        (caller, key) -> {
+                            requireOwn(self(caller, UserApi.UPDATE_KEY), key.accessKey());
+                            return update(caller, key);
+                        }),
+                Route.of(
+                        UserApi.DELETE_OWN_KEY,
+                        (caller, key) -> {
+                            requireOwn(self(caller, UserApi.DELETE_KEY), key.accessKey());
+                            return delete(caller, key);
+                        }));
+    }
+
+    static UserApi.KeyList list(UserRow user) {
+        return new UserApi.KeyList(
+                user.keys().stream()
+                        .map(key -> new UserApi.Key(key.accessKey(), key.status(), key.createdMs()))
+                        .toList());
+    }
+
+    private String userArn(String accessKey) {
+        return identities.registry().users().stream()
+                .filter(user -> has(user, accessKey))
+                .findFirst()
+                .map(user -> identities.arn(Entity.user(user.name())))
+                .orElse("*");
+    }
+
+    /** Returns the caller's user, unless its policies deny the action of the general endpoint. */
+    private UserRow self(Caller caller, Endpoint<?, ?> general) {
+        Credential credential = caller.credential();
+        if (credential.root()) {
+            throw AdminException.invalid(
+                    "the root key belongs to no user; it is set in the file gateway.credentials");
+        }
+        if (credential.session() != null) {
+            throw AdminException.denied(
+                    "temporary credentials cannot manage their own access keys; use a user's key pair");
+        }
+        for (String action : List.of(general.action(), UserApi.LIST_OWN_KEYS.action())) {
+            if (caller.isDenied(action, credential.arn())) {
+                throw caller.denial(action, credential.arn());
+            }
+        }
+        return identities
+                .findUser(credential.userName())
+                .filter(user -> user.ownerId().equals(credential.ownerId()))
+                .orElseThrow(() -> AdminException.unauthenticated("your user has been deleted"));
+    }
+
+    private static boolean has(UserRow user, String accessKey) {
+        return user.keys().stream().anyMatch(key -> key.accessKey().equals(accessKey));
+    }
+
+    private static void requireOwn(UserRow user, String accessKey) {
+        if (!has(user, accessKey)) {
+            throw AdminException.notFound("you have no access key " + accessKey);
+        }
+    }
+
+    private AccessKeyPair pair(UserApi.NewKey key) {
+        String accessKey = key.accessKey();
+        String secret = key.secret();
+        if (accessKey == null && secret == null) {
+            return AccessKeyPair.generate();
+        }
+        if (accessKey == null || secret == null) {
+            throw AdminException.invalid("give both the access key and its secret, or neither");
+        }
+        Optional<String> problem = IdentityLimits.accessKeyProblem(accessKey);
+        if (problem.isPresent()) {
+            throw AdminException.invalid(problem.get());
+        }
+        if (!SECRET.matcher(secret).matches()) {
+            throw AdminException.invalid(
+                    "a secret must have 8 to 128 printable ASCII characters, without spaces");
+        }
+        if (accessKey.equals(
+                RootCredentials.read(identities.cluster().config().gateway().credentials())
+                        .accessKey())) {
+            throw AdminException.conflict(
+                    "access key " + accessKey + " already exists: choose another name");
+        }
+        return new AccessKeyPair(accessKey, secret);
+    }
+
+    private UserApi.CreatedKey create(Caller caller, String user, AccessKeyPair pair)
+            throws IOException {
+        EncryptedSecret secret = identities.registry().encryptSecret(pair);
+        var _ =
+                identities.execute(id ->
+                        new CreateAccessKey(id, user, pair.accessKey(), secret, caller.nowMs()));
+        return new UserApi.CreatedKey(pair.accessKey(), pair.secret());
+    }
+
+    private UserApi.Name update(Caller caller, UserApi.KeyChange key) {
+        return new UserApi.Name(
+                identities
+                        .changeUser(id ->
+                                new SetAccessKeyStatus(
+                                        id, key.accessKey(), key.status(), caller.nowMs()))
+                        .name());
+    }
+
+    private UserApi.Name delete(Caller caller, UserApi.KeyId key) {
+        return new UserApi.Name(
+                identities
+                        .changeUser(id -> new DeleteAccessKey(id, key.accessKey(), caller.nowMs()))
+                        .name());
+    }
+}

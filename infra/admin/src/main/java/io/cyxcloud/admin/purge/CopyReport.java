@@ -1,0 +1,152 @@
+package io.cyxcloud.admin.purge;
+
+import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.ObjectName;
+import io.cyxcloud.jobs.replication.ReplicationTarget;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.query.SharedErasure;
+import io.cyxcloud.placement.api.row.BucketRow;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The copies that keep bytes of erased objects on the disks. Immutable.
+ *
+ * @param copies sorted by the erased object
+ * @param relatives the buckets that may have the object because of a fork or a replication
+ */
+public record CopyReport(List<Copy> copies, List<String> relatives) {
+    /** Creates a report without relatives. */
+    public CopyReport(List<Copy> copies) {
+        this(copies, List.of());
+    }
+
+    private static final int LINES_MAX = 20;
+
+    /**
+     * An object that shares bytes with an erased one. Names have the form BUCKET/KEY.
+     *
+     * @param historyUntil null if it exists; otherwise when it leaves the history, in ISO-8601
+     */
+    public record Copy(String erased, String copy, @Nullable String historyUntil) {}
+
+    public CopyReport {
+        copies = List.copyOf(copies);
+    }
+
+    /** Looks up the bucket names. A deleted bucket is shown by its id. */
+    static CopyReport of(List<SharedErasure> shared, Metadata metadata) {
+        Map<BucketId, String> names =
+                bucketNames(
+                        metadata,
+                        shared.stream()
+                                .flatMap(one ->
+                                        Stream.of(one.erased().bucket(), one.holder().bucket())));
+        return new CopyReport(
+                shared.stream()
+                        .map(one ->
+                                new Copy(
+                                        name(one.erased(), names),
+                                        name(one.holder(), names),
+                                        one.untilMs() == 0
+                                                ? null
+                                                : Instant.ofEpochMilli(one.untilMs()).toString()))
+                        .sorted(Comparator.comparing(Copy::erased).thenComparing(Copy::copy))
+                        .toList());
+    }
+
+    /** Returns the copies of one erased key. */
+    public CopyReport ofErased(String bucket, String key) {
+        return new CopyReport(
+                copies.stream().filter(one -> one.erased().equals(bucket + "/" + key)).toList());
+    }
+
+    /** Returns this report without the names of copies in other buckets. */
+    CopyReport limitedTo(String bucket) {
+        return new CopyReport(
+                copies.stream()
+                        .map(one ->
+                                one.copy().startsWith(bucket + "/")
+                                        ? one
+                                        : new Copy(
+                                                one.erased(),
+                                                "an object in another bucket",
+                                                one.historyUntil()))
+                        .toList(),
+                relatives.isEmpty() ? relatives : List.of("another bucket"));
+    }
+
+    /**
+     * Adds the buckets that an erasure does not reach. Their small objects are not among the
+     * copies.
+     */
+    CopyReport withRelatives(Metadata metadata, BucketRow bucket) {
+        Stream<String> family =
+                metadata.bucketPages(new FindBuckets("", "", bucket.owner(), FindBuckets.COUNT_MAX))
+                        .flatMap(List::stream)
+                        .filter(one ->
+                                one.bucket().family() == bucket.bucket().family()
+                                        && !one.name().equals(bucket.name()))
+                        .map(BucketRow::name);
+        return new CopyReport(
+                copies,
+                Stream.concat(
+                                family,
+                                metadata
+                                        .job(JobKind.REPLICATION.id(bucket.name()))
+                                        .map(ReplicationTarget::of)
+                                        .map(one -> one.endpoint() + "/" + one.bucket())
+                                        .stream())
+                        .toList());
+    }
+
+    /** Returns the lines to print; none if there are no copies. */
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        for (Copy one : copies.subList(0, Math.min(LINES_MAX, copies.size()))) {
+            lines.add(
+                    one.historyUntil() == null
+                            ? "a copy of %s exists: %s".formatted(one.erased(), one.copy())
+                            : "a copy of %s exists in the history of %s, until %s"
+                                    .formatted(one.erased(), one.copy(), one.historyUntil()));
+        }
+        if (copies.size() > LINES_MAX) {
+            lines.add("and %,d more copies".formatted(copies.size() - LINES_MAX));
+        }
+        if (!lines.isEmpty()) {
+            lines.add("the shared shards stay on the disks until every copy is purged too");
+        }
+        relatives.forEach(name ->
+                lines.add(
+                        "%s is related by a fork or a replication; purge the key there too"
+                                .formatted(name)));
+        return lines;
+    }
+
+    /** Returns the name of each bucket, or its id if it was deleted. */
+    static Map<BucketId, String> bucketNames(Metadata metadata, Stream<BucketId> buckets) {
+        Map<BucketId, String> names = new HashMap<>();
+        buckets.forEach(id -> names.put(id, id.value().toString()));
+        if (!names.isEmpty()) {
+            metadata.bucketPages(new FindBuckets("", "", null, FindBuckets.COUNT_MAX))
+                    .flatMap(List::stream)
+                    .forEach(row -> {
+                        names.replace(row.bucket(), row.name());
+                        names.replace(row.bucket().retained(), row.name());
+                    });
+        }
+        return names;
+    }
+
+    private static String name(ObjectName object, Map<BucketId, String> names) {
+        return names.get(object.bucket()) + "/" + object.key();
+    }
+}

@@ -1,0 +1,161 @@
+package io.cyxcloud.admin.purge;
+
+import io.cyxcloud.admin.api.AdminCluster;
+import io.cyxcloud.admin.api.AdminException;
+import io.cyxcloud.admin.api.Caller;
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.api.Route;
+import io.cyxcloud.admin.bucket.BucketRoutes;
+import io.cyxcloud.admin.bucket.S3Permissions;
+import io.cyxcloud.backup.purge.core.InstanceNames;
+import io.cyxcloud.backup.purge.core.PendingErasures;
+import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.purge.PurgeEvent.InstanceForgotten;
+import io.cyxcloud.events.purge.PurgeEvent.InstanceReported;
+import io.cyxcloud.events.purge.PurgeEvent.PurgeRequested;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.ObjectName;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.jobs.migration.Migration;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindErasures;
+import io.cyxcloud.placement.api.query.MetadataResponse.ErasuresResponse;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.ErasureRow;
+import io.cyxcloud.s3.policy.core.Action;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+
+/** Implements the endpoints for erasures. */
+public final class ErasureRoutes {
+    private final AdminCluster cluster;
+
+    private ErasureRoutes(AdminCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    public static List<Route<?, ?>> of(AdminCluster cluster) {
+        ErasureRoutes routes = new ErasureRoutes(cluster);
+        return List.of(
+                new Route<>(
+                        ErasureApi.ERASE,
+                        request -> BucketRoutes.objectArn(request.bucket(), request.key()),
+                        routes::erase),
+                Route.of(ErasureApi.LIST, (_, _) -> routes.list()),
+                Route.of(
+                        ErasureApi.COMPLETION, (_, ticket) -> routes.progress().completion(ticket)),
+                Route.of(ErasureApi.COPIES, (_, _) -> routes.progress().copies(null)),
+                Route.of(
+                        ErasureApi.PURGE,
+                        (caller, _) -> {
+                            routes.progress().append(new PurgeRequested(caller.name()));
+                            return None.VALUE;
+                        }),
+                Route.of(ErasureApi.FORGET, (_, instance) -> routes.forget(instance.name())));
+    }
+
+    private ErasureProgress progress() throws IOException, InterruptedException {
+        return cluster.shared(
+                ErasureProgress.class,
+                () -> new ErasureProgress(cluster.config(), cluster.context()));
+    }
+
+    private CopyReport erase(Caller caller, ErasureApi.Erase request)
+            throws IOException, InterruptedException {
+        VersionName version = BucketRoutes.version(request.versionId());
+        S3Permissions permissions = S3Permissions.of(cluster, caller, request.bucket());
+        if (request.bypassGovernance()
+                && caller.origin() != Caller.Origin.CERTIFICATE
+                && !permissions.allows(Action.BYPASS_GOVERNANCE_RETENTION, request.key())) {
+            throw caller.denial(
+                    "s3:BypassGovernanceRetention",
+                    BucketRoutes.objectArn(request.bucket(), request.key()));
+        }
+        if (request.purgeNow()) {
+            caller.require(ErasureApi.PURGE.action(), "*");
+        }
+        BucketRow bucket = permissions.bucket();
+        Migration.requireDetached(cluster.metadata(), bucket.name());
+        String by = caller.requester(request.by());
+        EraseObject command =
+                new EraseObject(
+                        new CommandId(UUID.randomUUID()),
+                        bucket.bucket(),
+                        request.key(),
+                        version,
+                        by,
+                        request.bypassGovernance(),
+                        caller.requestOrigin(bucket.name()));
+        if (cluster.metadata().pinnedTo(bucket).execute(command)
+                instanceof ObjectRejected rejected) {
+            throw AdminException.conflict(
+                    "nothing was purged: %s: %s%s"
+                            .formatted(rejected.reason(), rejected.detail(), advice(rejected)));
+        }
+        if (request.purgeNow()) {
+            progress().append(new PurgeRequested(by));
+        }
+        CopyReport copies =
+                progress()
+                        .copies(new ObjectName(bucket.bucket(), request.key()))
+                        .withRelatives(cluster.metadata(), bucket);
+        return caller.isAllowed(ErasureApi.COPIES.action(), "*")
+                ? copies
+                : copies.limitedTo(bucket.name());
+    }
+
+    private static String advice(ObjectRejected rejected) {
+        return rejected.reason() == Rejection.NO_SUCH_KEY
+                        || rejected.reason() == Rejection.NO_SUCH_VERSION
+                ? ". If it has left the history window, 'cyxcloud purges --now --wait' removes what remains"
+                : "";
+    }
+
+    private ErasureApi.Erasures list() throws IOException, InterruptedException {
+        ErasureProgress erasures = progress();
+        List<ErasuresResponse> partitions = erasures.pending(FindErasures.COUNT_MAX);
+        PendingErasures summary = erasures.summary(partitions, erasures.state());
+        List<ErasureRow> rows =
+                partitions.stream()
+                        .flatMap(one -> one.oldest().stream())
+                        .sorted(Comparator.comparingLong(ErasureRow::atMs))
+                        .toList();
+        Map<BucketId, String> names =
+                CopyReport.bucketNames(cluster.metadata(), rows.stream().map(ErasureRow::bucket));
+        List<ErasureApi.Erasure> oldest = new ArrayList<>();
+        for (ErasureRow row : rows) {
+            String bucket = Objects.requireNonNull(names.get(row.bucket()));
+            oldest.add(new ErasureApi.Erasure(row.atMs(), bucket, row.key(), row.requestedBy()));
+        }
+        return new ErasureApi.Erasures(
+                summary.count(),
+                summary.count() == 0 ? summary.waitingFor() : summary.cause(),
+                oldest);
+    }
+
+    private None forget(String name) throws IOException, InterruptedException {
+        ErasureProgress erasures = progress();
+        List<String> known =
+                erasures.state().instances().stream().map(InstanceReported::name).sorted().toList();
+        List<String> chosen =
+                known.stream()
+                        .filter(one -> one.equals(name) || InstanceNames.shown(one).equals(name))
+                        .toList();
+        if (chosen.isEmpty()) {
+            throw AdminException.notFound(
+                    "no metadata instance is named %s: expected one of %s"
+                            .formatted(name, known.stream().map(InstanceNames::shown).toList()));
+        }
+        for (String instance : chosen) {
+            erasures.append(new InstanceForgotten(instance));
+        }
+        return None.VALUE;
+    }
+}

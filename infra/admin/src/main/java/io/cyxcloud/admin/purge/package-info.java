@@ -1,0 +1,5 @@
+/** Admin endpoints that erase objects and follow their removal from the disks. */
+@NullMarked
+package io.cyxcloud.admin.purge;
+
+import org.jspecify.annotations.NullMarked;

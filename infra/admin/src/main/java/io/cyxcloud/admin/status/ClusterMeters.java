@@ -1,0 +1,164 @@
+package io.cyxcloud.admin.status;
+
+import io.cyxcloud.admin.status.core.ClusterStatus;
+import io.cyxcloud.admin.status.core.HealthVerdict;
+import io.cyxcloud.admin.status.core.NodeStatus;
+import io.cyxcloud.admin.status.core.RedundancySummary;
+import io.cyxcloud.events.integrity.AlertKind;
+import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.runtime.metrics.MeterGroup;
+import io.cyxcloud.runtime.metrics.Metric;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.MultiGauge.Row;
+import io.micrometer.core.instrument.Tags;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Cluster-wide metrics, published by the process that polls the cluster for the console. Unknown
+ * values are omitted rather than reported stale.
+ */
+public final class ClusterMeters {
+    private final MultiGauge chunks;
+    private final MultiGauge nodes;
+    private final MultiGauge nodeUsed;
+    private final MultiGauge nodeCapacity;
+    private volatile HealthVerdict.State state = HealthVerdict.State.UNAVAILABLE;
+    private volatile @Nullable ClusterStatus latest;
+    private volatile Runnable scrapeListener = () -> {};
+
+    public ClusterMeters(MeterGroup group) {
+        group.beforeScrape(() -> scrapeListener.run());
+        group.gauge(Metric.CLUSTER_STATE, () -> state.exitStatus());
+        this.chunks = group.multiGauge(Metric.CLUSTER_CHUNKS);
+        this.nodes = group.multiGauge(Metric.CLUSTER_DISKS);
+        this.nodeUsed = group.multiGauge(Metric.CLUSTER_DISK_USED_BYTES);
+        this.nodeCapacity = group.multiGauge(Metric.CLUSTER_DISK_CAPACITY_BYTES);
+        for (AlertKind kind : AlertKind.values()) {
+            group.gauge(Metric.CLUSTER_ALERTS, () -> alertCount(kind), kind);
+        }
+        gauge(
+                group,
+                Metric.CLUSTER_PURGES_PENDING,
+                status ->
+                        status.erasures() == null
+                                ? Double.NaN
+                                : (double) status.erasures().count());
+        gauge(
+                group,
+                Metric.CLUSTER_PURGE_AGE_SECONDS,
+                status -> status.erasures() == null ? Double.NaN : status.erasures().ageMs() / 1e3);
+        gauge(
+                group,
+                Metric.CLUSTER_REENCODE_PENDING_BYTES,
+                status ->
+                        status.redundancy() == null
+                                ? Double.NaN
+                                : (double) status.storedSchemes().bytesLeft());
+        gauge(group, Metric.CLUSTER_REPAIRS, status -> status.repairs().size());
+        gauge(
+                group,
+                Metric.CLUSTER_OBJECTS,
+                status ->
+                        status.stored() == null
+                                ? Double.NaN
+                                : (double) status.stored().objectCount());
+        gauge(
+                group,
+                Metric.CLUSTER_STORED_BYTES,
+                status ->
+                        status.stored() == null
+                                ? Double.NaN
+                                : (double) status.stored().sizeBytes());
+    }
+
+    /** Sets the listener that runs before each scrape. It must not block. */
+    public void onScrape(Runnable listener) {
+        scrapeListener = listener;
+    }
+
+    /** Updates the metrics from a status poll. */
+    public void update(ClusterStatus status) {
+        latest = status;
+        state = status.verdict().state();
+        RedundancySummary redundancy = status.redundancy();
+        chunks.register(redundancy == null ? List.of() : rows(redundancy), true);
+        List<Row<?>> health = new ArrayList<>();
+        for (NodeHealth one : NodeHealth.values()) {
+            long count = status.nodes().stream().filter(n -> n.info().health() == one).count();
+            health.add(Row.of(Metric.CLUSTER_DISKS.tags(one), count));
+        }
+        nodes.register(health, true);
+        nodeUsed.register(
+                nodeRows(Metric.CLUSTER_DISK_USED_BYTES, status, NodeStatus::usedBytes), true);
+        nodeCapacity.register(
+                nodeRows(Metric.CLUSTER_DISK_CAPACITY_BYTES, status, NodeStatus::capacityBytes),
+                true);
+    }
+
+    /** Clears the metrics after a failed poll. */
+    public void clear() {
+        latest = null;
+        state = HealthVerdict.State.UNAVAILABLE;
+        for (MultiGauge table : List.of(chunks, nodes, nodeUsed, nodeCapacity)) {
+            table.register(List.of(), true);
+        }
+    }
+
+    private double alertCount(AlertKind kind) {
+        ClusterStatus status = latest;
+        return status == null
+                ? Double.NaN
+                : (double) status.alerts().stream().filter(alert -> alert.kind() == kind).count();
+    }
+
+    private void gauge(MeterGroup group, Metric metric, ToDoubleFunction<ClusterStatus> value) {
+        group.gauge(
+                metric,
+                () -> {
+                    ClusterStatus status = latest;
+                    return status == null ? Double.NaN : value.applyAsDouble(status);
+                });
+    }
+
+    private static List<Row<?>> nodeRows(
+            Metric metric, ClusterStatus status, ToDoubleFunction<NodeStatus> value) {
+        return status.nodes().stream()
+                .filter(node -> node.heartbeat() != null)
+                .<Row<?>>map(node ->
+                        Row.of(metric.tags(node.info().id().value()), value.applyAsDouble(node)))
+                .toList();
+    }
+
+    private static List<Row<?>> rows(RedundancySummary redundancy) {
+        Map<Tags, Long> counts = new LinkedHashMap<>();
+        for (RedundancySummary.ClassLevels one : redundancy.classes()) {
+            for (ChunkCount level : one.levels()) {
+                Tags tags =
+                        Metric.CLUSTER_CHUNKS.tags(
+                                level.storageClass(), level.availableCount(), state(level));
+                counts.merge(tags, level.chunkCount(), Long::sum);
+            }
+        }
+        return counts.entrySet().stream()
+                .<Row<?>>map(one -> Row.of(one.getKey(), one.getValue()))
+                .toList();
+    }
+
+    private static String state(ChunkCount level) {
+        if (level.availableCount() == level.shardCount()) {
+            return "healthy";
+        }
+        if (level.settling()) {
+            return "settling";
+        }
+        return level.lossesSurvived() > 0
+                ? "degraded"
+                : level.lossesSurvived() == 0 ? "critical" : "lost";
+    }
+}

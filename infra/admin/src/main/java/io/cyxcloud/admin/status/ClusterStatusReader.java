@@ -1,0 +1,439 @@
+package io.cyxcloud.admin.status;
+
+import static io.cyxcloud.admin.status.StatusSource.await;
+
+import io.cyxcloud.admin.quarantine.QuarantineLog;
+import io.cyxcloud.admin.status.StatusSource.Connection;
+import io.cyxcloud.admin.status.core.ClusterStatus;
+import io.cyxcloud.admin.status.core.HealthVerdict;
+import io.cyxcloud.admin.status.core.LogRates;
+import io.cyxcloud.admin.status.core.LogRedundancy;
+import io.cyxcloud.admin.status.core.NodeSpace;
+import io.cyxcloud.admin.status.core.NodeStatus;
+import io.cyxcloud.admin.status.core.NodesFold;
+import io.cyxcloud.admin.status.core.RedundancySummary;
+import io.cyxcloud.admin.status.core.RepairInFlight;
+import io.cyxcloud.admin.status.core.RepairsFold;
+import io.cyxcloud.admin.status.core.StoredTotals;
+import io.cyxcloud.backup.checkpoint.CheckpointClient;
+import io.cyxcloud.backup.purge.core.PendingErasures;
+import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
+import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.events.integrity.AlertKind;
+import io.cyxcloud.events.integrity.IntegrityEvent;
+import io.cyxcloud.events.integrity.IntegrityState;
+import io.cyxcloud.events.log.EventFeed;
+import io.cyxcloud.events.log.EventTail;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.RecordRates;
+import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.purge.PurgeEvent;
+import io.cyxcloud.events.purge.PurgeState;
+import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
+import io.cyxcloud.events.repair.RepairEvent;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.machine.log.BrokerDisks;
+import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.api.query.MetadataTable;
+import io.cyxcloud.placement.api.query.ObjectCount;
+import io.cyxcloud.placement.client.ErasureClient;
+import io.cyxcloud.placement.client.StateCounts;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.CloseableStack;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.log.BrokerLink;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+
+/**
+ * Reads the status of a cluster from outside. Nodes and repairs are folded from the last minutes of
+ * the log, and rates come from offsets. The metadata service counts chunks and objects, because
+ * chunk health depends on the entire log. Memory grows with nodes and in-flight repairs only, and
+ * no state needs to survive a restart. The parts are read concurrently, and those that are late are
+ * reported as unknown. Thread-safe.
+ */
+public final class ClusterStatusReader implements AutoCloseable {
+    /** How long a request for the status waits. A command has 5 s, including its own start. */
+    public static final Duration RESPONSE_TIME = Duration.ofSeconds(3);
+
+    /** How long a running process waits when nobody waits for it. */
+    public static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    /** The oldest chunk count that stands in for one in progress, which can take a minute. */
+    private static final long COUNT_AGE_MS_MAX = 600_000;
+
+    /** Ten heartbeats. A node that is silent for longer is shown with its cluster map data only. */
+    private static final Duration HEARTBEAT_LOOKBACK = Duration.ofSeconds(10);
+
+    /** After a start, nodes normally confirm their shards within this time. */
+    private static final Duration CONFIRMATION_WAIT = Duration.ofSeconds(2);
+
+    private static final Duration CONFIRMATION_POLL = Duration.ofMillis(100);
+
+    /** The duration of a repair lease. */
+    private static final Duration REPAIR_LOOKBACK = Duration.ofMinutes(5);
+
+    private static final Duration RATE_WINDOW = Duration.ofSeconds(10);
+
+    private record Metadata(
+            StateCounts counts,
+            ErasureClient erasures,
+            int chunkPartitions,
+            int objectPartitions) {}
+
+    private record Folded(
+            List<RepairInFlight> repairs,
+            long rebuilt,
+            long failed,
+            IntegrityState integrity,
+            PurgeState purges) {
+        static final Folded NONE =
+                new Folded(List.of(), 0, 0, IntegrityState.INITIAL, PurgeState.INITIAL);
+    }
+
+    private record Count(List<ChunkCount> chunks, long atMs, long epoch) {}
+
+    private final CyxConfig config;
+    private final KafkaAccess kafka;
+    private final Duration patience;
+    private final long startedMs;
+    private final Supplier<List<String>> findings;
+    private final CloseableStack sources = new CloseableStack();
+    private final NodesFold nodes = new NodesFold();
+    private final StatusSource<ClusterMap> map;
+    private final StatusSource<Folded> feed;
+    private final StatusSource<List<Alert>> quarantine;
+    private final StatusSource<CheckpointStatus> checkpoints;
+    private final StatusSource<LogRates> rates;
+    private final StatusSource<LogRedundancy> replicas;
+    private final StatusSource<List<Alert>> brokerDisks;
+    private final StatusSource<Metadata> metadata;
+    private final StatusSource<List<Alert>> partitionAlerts;
+    private final StatusSource<Count> chunks;
+    private final StatusSource<StoredTotals> stored;
+    private final StatusSource<PendingErasures> erasures;
+
+    /**
+     * Creates a reader, which connects on first use.
+     *
+     * @param patience how long each part is tried; counts take about ten microseconds per chunk
+     * @param findings returns the faults that this process knows without the log; must not block
+     */
+    public ClusterStatusReader(
+            CyxConfig config,
+            KafkaAccess kafka,
+            Duration patience,
+            Supplier<List<String>> findings) {
+        this(config, kafka, patience, 0, findings);
+    }
+
+    /** Ignores the heartbeats before a Unix time, because they may precede a crash. */
+    private ClusterStatusReader(
+            CyxConfig config,
+            KafkaAccess kafka,
+            Duration patience,
+            long startedMs,
+            Supplier<List<String>> findings) {
+        this.config = config;
+        this.kafka = kafka.withShortTimeout();
+        this.patience = patience;
+        this.startedMs = startedMs;
+        this.findings = findings;
+        this.map = source(this::connectMap);
+        this.feed = source(this::connectFeed);
+        this.quarantine =
+                source(() -> {
+                    var log = new QuarantineLog(kafka);
+                    return new Connection<>(() -> log.read().alerts(), log::close);
+                });
+        this.checkpoints =
+                source(() -> {
+                    var client = new CheckpointClient(kafka);
+                    return new Connection<>(client::status, client::close);
+                });
+        this.rates =
+                source(() -> {
+                    var offsets =
+                            new RecordRates(
+                                    kafka, List.of(Topics.OBJECT_COMMANDS, Topics.SHARD_EVENTS));
+                    return new Connection<>(() -> rates(offsets), offsets::close);
+                });
+        this.replicas =
+                source(() -> {
+                    var reader = new LogRedundancyReader(brokers());
+                    return new Connection<>(reader::read, reader::close);
+                });
+        this.brokerDisks =
+                source(() -> {
+                    var disks = new BrokerDisks(brokers());
+                    return new Connection<>(() -> diskAlerts(disks), disks::close);
+                });
+        this.metadata = source(this::connectMetadata);
+        this.partitionAlerts = query(ClusterStatusReader::partitionAlerts);
+        this.chunks = query(this::count);
+        this.stored = query(ClusterStatusReader::stored);
+        this.erasures = query(this::pendingErasures);
+    }
+
+    /** Returns the reader that a process's roles share. The first caller's arguments apply. */
+    public static ClusterStatusReader of(
+            ProcessContext context, CyxConfig config, Supplier<List<String>> findings) {
+        return context.shared(
+                ClusterStatusReader.class,
+                () ->
+                        new ClusterStatusReader(
+                                config,
+                                context.kafka(),
+                                PATIENCE,
+                                System.currentTimeMillis(),
+                                findings));
+    }
+
+    /** Returns what is known within a time. The verdict names what is not. */
+    public ClusterStatus read(Duration timeout) throws InterruptedException {
+        long startNs = System.nanoTime();
+        long endNs = startNs + timeout.toNanos();
+        var mapRead = map.start();
+        var feedRead = feed.start();
+        var quarantineRead = quarantine.start();
+        var checkpointsRead = checkpoints.start();
+        var ratesRead = rates.start();
+        var replicasRead = replicas.start();
+        var disksRead = brokerDisks.start();
+        var alertsRead = partitionAlerts.start();
+        var chunksRead = chunks.start();
+        var storedRead = stored.start();
+        var erasuresRead = erasures.start();
+
+        List<String> unknown = new ArrayList<>();
+        for (Future<?> read : List.of(mapRead, feedRead, quarantineRead, checkpointsRead)) {
+            if (await(read, endNs).isEmpty() && unknown.isEmpty()) {
+                unknown.add(
+                        "the log cannot be read, so the disks are shown as last known"
+                                + cause(read));
+            }
+        }
+        Folded folded = feed.last().orElse(Folded.NONE);
+        CheckpointStatus log = checkpoints.last().orElse(CheckpointStatus.NONE);
+        List<Alert> alerts = new ArrayList<>(quarantine.last().orElse(List.of()));
+        // A fold that has stopped at a newer record does not respond.
+        long queryEndNs = alerts.stream().anyMatch(Alert::critical) ? System.nanoTime() : endNs;
+        Optional<List<Alert>> ofPartitions = await(alertsRead, queryEndNs);
+        Optional<Count> count = await(chunksRead, queryEndNs);
+        if (ofPartitions.isPresent()) {
+            count = count.or(() -> chunks.last().filter(this::isCurrent));
+        } else if (count.isPresent()) {
+            unknown.add("a metadata partition did not respond" + cause(alertsRead));
+        }
+        if (ofPartitions.orElse(List.of()).stream()
+                .anyMatch(one -> one.kind() == AlertKind.LOG_UNCONFIRMED)) {
+            queryEndNs = System.nanoTime(); // no bucket is served
+        }
+        Optional<StoredTotals> totals = await(storedRead, queryEndNs);
+        Optional<PendingErasures> pending = await(erasuresRead, queryEndNs);
+        Optional<LogRedundancy> logReplicas = await(replicasRead, endNs);
+        LogRates perSecond = await(ratesRead, endNs).orElse(new LogRates(0, 0));
+        await(disksRead, endNs).or(brokerDisks::last).ifPresent(alerts::addAll);
+        awaitConfirmations(startNs + Math.min(timeout.toNanos(), CONFIRMATION_WAIT.toNanos()));
+
+        long nowMs = System.currentTimeMillis();
+        long countAgeMs = count.map(one -> Math.max(0, nowMs - one.atMs())).orElse(0L);
+        NodeSpace.alert(nodes.map()).ifPresent(alerts::add);
+        folded.integrity().alert().ifPresent(alerts::add);
+        ofPartitions.ifPresent(alerts::addAll);
+        alerts.addAll(log.alerts(nowMs));
+        logReplicas.flatMap(LogRedundancy::alert).ifPresent(alerts::add);
+        pending.flatMap(PendingErasures::alert).ifPresent(alerts::add);
+        return new ClusterStatus(
+                nowMs,
+                nodes.map(),
+                nodes.nodes(countAgeMs),
+                count.map(one -> RedundancySummary.of(one.chunks(), countAgeMs)).orElse(null),
+                totals.orElse(null),
+                pending.orElse(null),
+                folded.repairs(),
+                folded.rebuilt(),
+                folded.failed(),
+                perSecond,
+                log,
+                logReplicas.orElse(null),
+                alerts.stream().distinct().toList(),
+                HealthVerdict.of(unknown, findings.get()));
+    }
+
+    @Override
+    public void close() {
+        sources.close();
+    }
+
+    private void awaitConfirmations(long endNs) throws InterruptedException {
+        while (nodes.nodes().stream().anyMatch(NodeStatus::isUnchecked)
+                && endNs - System.nanoTime() > CONFIRMATION_POLL.toNanos()) {
+            Thread.sleep(CONFIRMATION_POLL);
+            var _ = await(feed.start(), endNs);
+        }
+    }
+
+    private static String cause(Future<?> read) {
+        return read.state() == Future.State.FAILED ? ": " + read.exceptionNow().getMessage() : "";
+    }
+
+    private <T> StatusSource<T> source(Callable<Connection<T>> connect) {
+        return sources.add(new StatusSource<>(patience, connect));
+    }
+
+    private interface Query<T> {
+        T run(Metadata metadata) throws ExecutionException, InterruptedException;
+    }
+
+    private <T> StatusSource<T> query(Query<T> query) {
+        return source(() -> {
+            Metadata clients = metadata.start().get();
+            return new Connection<>(() -> query.run(clients), () -> {});
+        });
+    }
+
+    private CyxConfig.Kafka brokers() {
+        return config.kafka().withBrokers(kafka.bootstrapServers());
+    }
+
+    private Connection<ClusterMap> connectMap() {
+        var tail = new EventTail<>(kafka, Topics.CLUSTER_MAP, EventTail.From.BEGINNING);
+        return new Connection<>(
+                () -> {
+                    tail.drain((_, _, read) -> nodes.apply(read));
+                    return nodes.map();
+                },
+                tail::closeIdle);
+    }
+
+    private Connection<Folded> connectFeed() {
+        long nowMs = System.currentTimeMillis();
+        long heartbeatsMs = Math.max(startedMs, nowMs - HEARTBEAT_LOOKBACK.toMillis());
+        var events =
+                new EventFeed(
+                        kafka,
+                        Map.of(
+                                Topics.LOG_INTEGRITY,
+                                0L,
+                                Topics.ERASURES,
+                                0L,
+                                Topics.HEARTBEATS,
+                                heartbeatsMs,
+                                Topics.REPAIR_COMMANDS,
+                                nowMs - REPAIR_LOOKBACK.toMillis(),
+                                Topics.REPAIR_EVENTS,
+                                nowMs - REPAIR_LOOKBACK.toMillis()));
+        Folds folds = new Folds();
+        return new Connection<>(() -> folds.read(events), events::closeIdle);
+    }
+
+    /** The state of one connection of the feed. */
+    private final class Folds {
+        private final RepairsFold repairs = new RepairsFold();
+        private IntegrityState integrity = IntegrityState.INITIAL;
+        private PurgeState purges = PurgeState.INITIAL;
+
+        Folded read(EventFeed events) throws ExecutionException, InterruptedException {
+            var _ = map.start().get(); // heartbeats count only for the nodes in the map
+            events.drain(this::accept);
+            long nowMs = System.currentTimeMillis();
+            return new Folded(
+                    repairs.inFlight(nowMs),
+                    repairs.rebuiltInMinute(nowMs),
+                    repairs.failedInMinute(nowMs),
+                    integrity,
+                    purges);
+        }
+
+        private void accept(EventFeed.Entry entry) {
+            switch (entry.value()) {
+                case Heartbeat heartbeat -> nodes.apply(heartbeat, entry.timestampMs());
+                case RepairScheduled command -> repairs.apply(command);
+                case IntegrityEvent event -> integrity = integrity.apply(event);
+                case PurgeEvent event -> purges = purges.apply(entry.position().offset(), event);
+                case RepairEvent event -> repairs.apply(event);
+                default -> throw new IllegalStateException("unexpected topic " + entry.topic());
+            }
+        }
+    }
+
+    private Connection<Metadata> connectMetadata() throws InterruptedException {
+        try (BrokerLink link = new BrokerLink(brokers())) {
+            Map<Topic<?>, Integer> partitions = link.partitionCounts();
+            int chunkPartitions = partitions.getOrDefault(Topics.PLACEMENTS, 0);
+            int objectPartitions = partitions.getOrDefault(Topics.OBJECT_COMMANDS, 0);
+            if (chunkPartitions == 0 || objectPartitions == 0) {
+                throw new IllegalStateException("the broker does not list the topics");
+            }
+            CloseableStack clients = new CloseableStack();
+            var opened =
+                    new Metadata(
+                            clients.add(ProcessContext.stateCounts(config, patience)),
+                            clients.add(ProcessContext.erasures(config, patience)),
+                            chunkPartitions,
+                            objectPartitions);
+            return new Connection<>(() -> opened, clients::close);
+        }
+    }
+
+    private static LogRates rates(RecordRates offsets) {
+        Map<Topic<?>, Double> perSecond =
+                offsets.perSecond(System.currentTimeMillis(), RATE_WINDOW);
+        return new LogRates(
+                perSecond.getOrDefault(Topics.OBJECT_COMMANDS, 0.0),
+                perSecond.getOrDefault(Topics.SHARD_EVENTS, 0.0));
+    }
+
+    private static List<Alert> diskAlerts(BrokerDisks disks) throws InterruptedException {
+        return disks.read().stream().flatMap(disk -> disk.alert().stream()).toList();
+    }
+
+    private static List<Alert> partitionAlerts(Metadata from) {
+        List<Alert> alerts = new ArrayList<>(from.counts().alerts(MetadataTable.BUCKETS, 1));
+        alerts.addAll(from.counts().alerts(MetadataTable.IDENTITY, 1));
+        alerts.addAll(from.counts().alerts(MetadataTable.OBJECTS, from.objectPartitions()));
+        alerts.addAll(from.counts().alerts(MetadataTable.CHUNKS, from.chunkPartitions()));
+        return alerts;
+    }
+
+    private Count count(Metadata from) throws ExecutionException, InterruptedException {
+        ClusterMap layout = map.start().get();
+        long startMs = System.currentTimeMillis();
+        var counted = from.counts().chunks(from.chunkPartitions(), layout.nodes());
+        long atMs = Math.min(startMs, System.currentTimeMillis() - counted.ageMs());
+        return new Count(counted.counts(), atMs, layout.epoch());
+    }
+
+    private boolean isCurrent(Count count) {
+        return count.epoch() == nodes.map().epoch()
+                && System.currentTimeMillis() - count.atMs() < COUNT_AGE_MS_MAX;
+    }
+
+    private static StoredTotals stored(Metadata from) {
+        List<ObjectCount> counted = from.counts().objects(from.objectPartitions()).counts();
+        return new StoredTotals(
+                from.counts().buckets(),
+                counted.stream().mapToLong(ObjectCount::objectCount).sum(),
+                counted.stream().mapToLong(ObjectCount::sizeBytes).sum());
+    }
+
+    private PendingErasures pendingErasures(Metadata from)
+            throws ExecutionException, InterruptedException {
+        PurgeState purges = feed.start().get().purges();
+        return PendingErasures.of(
+                from.erasures().pending(from.objectPartitions(), 1, false),
+                purges,
+                config.history().purgeDeadline().toMillis(),
+                System.currentTimeMillis());
+    }
+}

@@ -1,0 +1,259 @@
+package io.cyxcloud.admin.status;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cyxcloud.admin.status.core.ClusterStatus;
+import io.cyxcloud.admin.status.core.DiskAdvice;
+import io.cyxcloud.admin.status.core.HealthVerdict;
+import io.cyxcloud.admin.status.core.LogRedundancy;
+import io.cyxcloud.admin.status.core.NodeStatus;
+import io.cyxcloud.admin.status.core.RedundancySummary;
+import io.cyxcloud.admin.status.core.RepairInFlight;
+import io.cyxcloud.admin.status.core.Tolerance;
+import io.cyxcloud.backup.purge.core.PendingErasures;
+import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
+import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.selection.core.Protection;
+import io.cyxcloud.placement.selection.core.StoredSchemes;
+import java.util.List;
+import java.util.Locale;
+
+/** Renders the cluster status as JSON for scripts and the console. Pure. */
+public final class StatusJson {
+    /** The limit on repairs listed individually. The count includes all repairs. */
+    private static final int REPAIRS_SHOWN_MAX = 100;
+
+    private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+
+    private StatusJson() {}
+
+    public static ObjectNode of(ClusterStatus status) {
+        ObjectNode json = of(status.verdict());
+        json.put("atMs", status.atMs());
+        json.put("epoch", status.map().epoch());
+        json.set("disks", of(status.nodes()));
+        json.putObject("capacity")
+                .put("usedBytes", status.usedBytes())
+                .put("totalBytes", status.capacityBytes());
+        json.set("protection", protection(status));
+        DiskAdvice.pulling(status)
+                .ifPresent(advice ->
+                        json.put("safeToPullDisk", advice.safe()).put("diskAdvice", advice.text()));
+        RedundancySummary redundancy = status.redundancy();
+        if (redundancy == null) {
+            json.putNull("redundancy");
+            json.putNull("encoding");
+        } else {
+            json.set("redundancy", redundancy(redundancy));
+            json.set("encoding", encoding(status.storedSchemes()));
+        }
+        if (status.stored() == null) {
+            json.putNull("stored");
+        } else {
+            json.putObject("stored")
+                    .put("buckets", status.stored().bucketCount())
+                    .put("objects", status.stored().objectCount())
+                    .put("bytes", status.stored().sizeBytes());
+        }
+        PendingErasures erasures = status.erasures();
+        if (erasures == null) {
+            json.putNull("purges");
+        } else {
+            ArrayNode removed =
+                    json.putObject("purges")
+                            .put("pending", erasures.count())
+                            .put("oldestAgeMs", erasures.ageMs())
+                            .put("waitingFor", erasures.count() == 0 ? "" : erasures.cause())
+                            .putArray("removedMachines");
+            erasures.removedMachines(status.map()).forEach(removed::add);
+        }
+        ArrayNode alerts = json.putArray("alerts");
+        for (Alert alert : status.alerts()) {
+            alerts.addObject()
+                    .put("kind", alert.kind().name().toLowerCase(Locale.ROOT))
+                    .put("critical", alert.critical())
+                    .put("message", alert.message());
+        }
+        json.set("repair", repair(status));
+        json.set("log", of(status.log()));
+        LogRedundancy replicas = status.logReplicas();
+        json.set("logReplicas", replicas == null ? JSON.nullNode() : logReplicas(replicas));
+        json.putObject("rates")
+                .put("objectCommandsPerSecond", rounded(status.rates().objectCommands()))
+                .put("shardEventsPerSecond", rounded(status.rates().shardEvents()));
+        return json;
+    }
+
+    /** Renders the status of the log's backup. A time of 0 stands for never. */
+    public static ObjectNode of(CheckpointStatus log) {
+        return JSON.objectNode()
+                .put("reportedMs", log.atMs())
+                .put("bytes", log.logBytes())
+                .put("bytesMax", log.logBytesMax())
+                .put("checkpoint", log.checkpointNumber())
+                .put("checkpointMs", log.checkpointMs())
+                .put("checkpointBytes", log.checkpointBytes())
+                .put("recoveryPointMs", log.recoveryPointMs())
+                .put("purgedBeforeMs", log.purgedBeforeMs())
+                .put("activity", log.activity())
+                .put("failure", log.failure());
+    }
+
+    /** Renders one object per node. */
+    public static ArrayNode of(List<NodeStatus> nodes) {
+        ArrayNode json = JSON.arrayNode();
+        nodes.forEach(node -> json.add(node(node)));
+        return json;
+    }
+
+    /** Renders only the verdict, for a cluster whose details are unavailable. */
+    public static ObjectNode of(HealthVerdict verdict) {
+        ObjectNode json = JSON.objectNode();
+        json.put("state", verdict.state().name().toLowerCase(Locale.ROOT));
+        ArrayNode reasons = json.putArray("reasons");
+        verdict.reasons().forEach(reasons::add);
+        return json;
+    }
+
+    private static ObjectNode logReplicas(LogRedundancy log) {
+        ObjectNode json =
+                JSON.objectNode()
+                        .put("count", log.replicaCount())
+                        .put("inSync", log.inSyncCount())
+                        .put("replicaLoss", log.replicaLoss().name().toLowerCase(Locale.ROOT))
+                        .put("machineLoss", log.hostLoss().name().toLowerCase(Locale.ROOT))
+                        .put("summary", log.summary());
+        ArrayNode replicas = json.putArray("replicas");
+        for (LogRedundancy.Replica replica : log.replicas()) {
+            replicas.addObject()
+                    .put("name", replica.name())
+                    .put("brokerId", replica.id())
+                    .put("live", replica.live())
+                    .put("inSync", log.isInSync(replica))
+                    .put("voter", replica.voter());
+        }
+        return json;
+    }
+
+    private static ObjectNode node(NodeStatus node) {
+        ObjectNode json = JSON.objectNode();
+        json.put("id", node.info().id().value())
+                .put("datacenter", node.info().location().datacenter())
+                .put("rack", node.info().location().rack())
+                .put("machine", node.info().location().host())
+                .put("endpoint", node.info().endpoint().toString())
+                .put("health", node.info().health().name().toLowerCase(Locale.ROOT))
+                .put("capacityBytes", node.capacityBytes())
+                .put("usedBytes", node.usedBytes())
+                .put("lastHeartbeatMs", node.lastHeartbeatMs())
+                .put("problem", node.problem());
+        if (node.info().adminState() != null) {
+            json.put("adminState", node.info().adminState().kind().name().toLowerCase(Locale.ROOT));
+        }
+        Heartbeat heartbeat = node.heartbeat();
+        if (heartbeat != null) {
+            json.put("requestsInFlight", heartbeat.requestsInFlight())
+                    .put("readP99Us", heartbeat.readP99Us())
+                    .put("writeP99Us", heartbeat.writeP99Us())
+                    .put("scrubPermille", heartbeat.scrubPermille())
+                    .put("corruptCount", heartbeat.corruptCount())
+                    .put("startedMs", heartbeat.startedMs())
+                    .put("version", heartbeat.softwareVersion());
+        }
+        return json;
+    }
+
+    private static ObjectNode protection(ClusterStatus status) {
+        Protection protection = status.protection();
+        ObjectNode json = JSON.objectNode();
+        json.put("scheme", status.nodes().isEmpty() ? null : protection.scheme())
+                .put("rawBytes", protection.rawBytes())
+                .put("usableBytes", protection.usableBytes());
+        for (Protection.Domains domains : Tolerance.of(status).domains()) {
+            json.putObject(Protection.noun(domains.kind()) + "s")
+                    .put("count", domains.count())
+                    .put("dataSurvives", domains.dataSurvives())
+                    .put("writesSurvive", domains.writesSurvive());
+        }
+        ArrayNode shared = json.putArray("sharedFileSystems");
+        for (List<String> nodes : protection.sharedFileSystems()) {
+            nodes.forEach(shared.addArray()::add);
+        }
+        status.summary().forEach(json.putArray("summary")::add);
+        return json;
+    }
+
+    private static ObjectNode redundancy(RedundancySummary redundancy) {
+        ObjectNode json = JSON.objectNode();
+        json.put("chunks", redundancy.chunkCount())
+                .put("bytes", redundancy.dataBytes())
+                .put("fullyRedundant", redundancy.fullyRedundantCount())
+                .put("settling", redundancy.settlingCount())
+                .put("degraded", redundancy.degradedCount())
+                .put("critical", redundancy.criticalCount())
+                .put("lost", redundancy.lostCount())
+                .put("ageMs", redundancy.ageMs());
+        ArrayNode classes = json.putArray("classes");
+        for (RedundancySummary.ClassLevels one : redundancy.classes()) {
+            ArrayNode levels =
+                    classes.addObject()
+                            .put("name", one.storageClass())
+                            .put("shards", one.shardCount())
+                            .putArray("levels");
+            for (ChunkCount level : one.levels()) {
+                levels.addObject()
+                        .put("shards", level.shardCount())
+                        .put("available", level.availableCount())
+                        .put("lossesSurvived", level.lossesSurvived())
+                        .put("settling", level.settling())
+                        .put("chunks", level.chunkCount())
+                        .put("bytes", level.dataBytes());
+            }
+        }
+        return json;
+    }
+
+    private static ObjectNode encoding(StoredSchemes stored) {
+        ObjectNode json = JSON.objectNode().put("bytesLeft", stored.bytesLeft());
+        ArrayNode schemes = json.putArray("schemes");
+        for (StoredSchemes.Entry entry : stored.entries()) {
+            schemes.addObject()
+                    .put("storageClass", entry.coding().placementRules().label())
+                    .put("scheme", entry.coding().scheme().family().label())
+                    .put("bytes", entry.dataBytes())
+                    .put("outdated", entry.outdated());
+        }
+        return json;
+    }
+
+    private static ObjectNode repair(ClusterStatus status) {
+        ObjectNode json = JSON.objectNode();
+        json.put("inFlight", status.repairs().size())
+                .put("rebuiltInMinute", status.rebuiltInMinute())
+                .put("failedInMinute", status.failedInMinute());
+        ArrayNode commands = json.putArray("commands");
+        for (RepairInFlight repair : status.repairs().stream().limit(REPAIRS_SHOWN_MAX).toList()) {
+            ArrayNode targets =
+                    commands.addObject()
+                            .put("stream", repair.chunk().stream().value().toString())
+                            .put("chunk", repair.chunk().index())
+                            .put("reason", repair.reason())
+                            .put("attempt", repair.attempt())
+                            .put("atMs", repair.atMs())
+                            .putArray("targets");
+            repair.targets()
+                    .forEach(target ->
+                            targets.addObject()
+                                    .put("shard", target.index())
+                                    .put("disk", target.node().value()));
+        }
+        return json;
+    }
+
+    private static double rounded(double rate) {
+        return Math.round(rate * 10) / 10.0;
+    }
+}

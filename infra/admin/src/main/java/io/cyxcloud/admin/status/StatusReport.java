@@ -1,0 +1,261 @@
+package io.cyxcloud.admin.status;
+
+import io.cyxcloud.admin.status.core.ClusterStatus;
+import io.cyxcloud.admin.status.core.DiskAdvice;
+import io.cyxcloud.admin.status.core.HealthVerdict;
+import io.cyxcloud.admin.status.core.LogRedundancy;
+import io.cyxcloud.admin.status.core.NodeStatus;
+import io.cyxcloud.admin.status.core.RedundancySummary;
+import io.cyxcloud.backup.purge.core.PendingErasures;
+import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.selection.core.StoredSchemes;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Formats a cluster's status as one screen of text. Pure. */
+public final class StatusReport {
+    private static final int BAR_WIDTH = 30;
+    private static final int NODES_SHOWN_MAX = 10;
+    private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
+
+    private StatusReport() {}
+
+    public static String text(ClusterStatus status) {
+        StringBuilder out = new StringBuilder(text(status.verdict()));
+        if (status.isStale() && status.nodes().isEmpty()) {
+            return out.toString();
+        }
+        nodes(out, status.isStale() ? "last known" : "disks", status.nodes());
+        List<String> protection = status.summary();
+        for (int i = 0; i < protection.size(); i++) {
+            line(out, i == 0 ? "protection" : "", protection.get(i));
+        }
+        DiskAdvice.pulling(status).ifPresent(advice -> line(out, "", advice.text()));
+        RedundancySummary redundancy = status.redundancy();
+        if (redundancy != null) {
+            redundancy(out, redundancy);
+        }
+        reencoding(out, status.storedSchemes());
+        capacity(out, status);
+        if (status.stored() != null) {
+            line(
+                    out,
+                    "stored",
+                    String.format(
+                            Locale.ROOT,
+                            "%,d objects, %3$s; buckets: %2$,d",
+                            status.stored().objectCount(),
+                            status.stored().bucketCount(),
+                            size(status.stored().sizeBytes())));
+        }
+        PendingErasures erasures = status.erasures();
+        if (erasures != null && erasures.count() > 0) {
+            line(
+                    out,
+                    "purges",
+                    String.format(
+                            Locale.ROOT,
+                            "%,d pending, the oldest for %,d min; waiting for %s",
+                            erasures.count(),
+                            erasures.ageMs() / 60_000,
+                            erasures.cause()));
+        }
+        if (erasures != null) {
+            for (String machine : erasures.removedMachines(status.map())) {
+                line(
+                        out,
+                        "purges",
+                        "cannot complete while the removed machine %1$s holds metadata. Wipe or destroy its disks, then run 'cyxcloud purges --forget %1$s'."
+                                .formatted(machine));
+            }
+        }
+        line(
+                out,
+                "repair",
+                String.format(
+                        Locale.ROOT,
+                        "%,d chunks in flight; in the last minute %,d shards rebuilt, %,d attempts"
+                                + " failed",
+                        status.repairs().size(),
+                        status.rebuiltInMinute(),
+                        status.failedInMinute()));
+        line(out, "log", CheckpointReport.summary(status.log(), status.atMs()));
+        LogRedundancy replicas = status.logReplicas();
+        if (replicas != null) {
+            line(out, "", replicas.summary());
+        }
+        line(
+                out,
+                "rates",
+                String.format(
+                        Locale.ROOT,
+                        "%.1f object commands/s, %.1f shard events/s, over ten seconds",
+                        status.rates().objectCommands(),
+                        status.rates().shardEvents()));
+        return out.toString();
+    }
+
+    public static String text(HealthVerdict verdict) {
+        return verdict.state()
+                + (verdict.reasons().isEmpty() ? "" : ": " + String.join("; ", verdict.reasons()))
+                + "\n";
+    }
+
+    private static void nodes(StringBuilder out, String label, List<NodeStatus> nodes) {
+        Map<NodeHealth, Long> states = new TreeMap<>();
+        Map<String, int[]> datacenters = new LinkedHashMap<>();
+        for (NodeStatus node : nodes) {
+            NodeHealth health = node.info().health();
+            states.merge(health, 1L, Long::sum);
+            int[] counts =
+                    datacenters.computeIfAbsent(
+                            node.info().location().datacenter(), _ -> new int[2]);
+            counts[0] += health.isResponsive() ? 1 : 0;
+            counts[1]++;
+        }
+        line(
+                out,
+                label,
+                String.format(
+                        Locale.ROOT,
+                        "%d: %s; responding: %s",
+                        nodes.size(),
+                        states.entrySet().stream()
+                                .map(state -> state.getValue() + " " + lower(state.getKey()))
+                                .collect(Collectors.joining(", ")),
+                        datacenters.entrySet().stream()
+                                .map(p ->
+                                        p.getKey() + " " + p.getValue()[0] + "/" + p.getValue()[1])
+                                .collect(Collectors.joining(", "))));
+        List<NodeStatus> unhealthy =
+                nodes.stream().filter(node -> node.info().health() != NodeHealth.HEALTHY).toList();
+        unhealthy.stream()
+                .limit(NODES_SHOWN_MAX)
+                .forEach(node ->
+                        line(
+                                out,
+                                "",
+                                String.format(
+                                        Locale.ROOT,
+                                        "%s %s %s%s",
+                                        node.info().id(),
+                                        lower(node.info().health()),
+                                        node.info().location(),
+                                        node.problem().isEmpty() ? "" : ": " + node.problem())));
+        if (unhealthy.size() > NODES_SHOWN_MAX) {
+            line(
+                    out,
+                    "",
+                    "and "
+                            + (unhealthy.size() - NODES_SHOWN_MAX)
+                            + " more that are not healthy; status --json lists all disks");
+        }
+    }
+
+    private static void redundancy(StringBuilder out, RedundancySummary redundancy) {
+        line(
+                out,
+                "redundancy",
+                String.format(
+                        Locale.ROOT,
+                        "%,d chunks, %s, counted %.0f s ago",
+                        redundancy.chunkCount(),
+                        size(redundancy.dataBytes()),
+                        redundancy.ageMs() / 1_000.0));
+        for (RedundancySummary.ClassLevels one : redundancy.classes()) {
+            long chunkCountMax =
+                    one.levels().stream().mapToLong(ChunkCount::chunkCount).max().orElse(1);
+            for (ChunkCount level : one.levels()) {
+                int width = (int) Math.max(1, BAR_WIDTH * level.chunkCount() / chunkCountMax);
+                line(
+                        out,
+                        "",
+                        String.format(
+                                Locale.ROOT,
+                                "%-9s %2d of %2d %,12d  %-" + BAR_WIDTH + "s  %s",
+                                one.storageClass(),
+                                level.availableCount(),
+                                level.shardCount(),
+                                level.chunkCount(),
+                                "#".repeat(width),
+                                describe(level)));
+            }
+        }
+    }
+
+    private static void reencoding(StringBuilder out, StoredSchemes stored) {
+        if (stored.bytesLeft() == 0) {
+            return;
+        }
+        line(out, "re-encoding", size(stored.bytesLeft()) + " left");
+        for (StoredSchemes.Entry entry : stored.entries()) {
+            line(
+                    out,
+                    "",
+                    "%-9s %-10s %s%s"
+                            .formatted(
+                                    entry.coding().placementRules().label(),
+                                    entry.coding().scheme().family().label(),
+                                    size(entry.dataBytes()),
+                                    entry.outdated() ? ", outdated" : ""));
+        }
+    }
+
+    private static String describe(ChunkCount level) {
+        if (level.settling()) {
+            return "writes in flight";
+        }
+        return level.lossesSurvived() < 0
+                ? "cannot be read"
+                : "spare shards: " + level.lossesSurvived();
+    }
+
+    private static void capacity(StringBuilder out, ClusterStatus status) {
+        String fullest =
+                status.nodes().stream()
+                        .max(Comparator.comparingDouble(NodeStatus::usedFraction))
+                        .map(node ->
+                                String.format(
+                                        Locale.ROOT,
+                                        "; the fullest disk is %s with %.1f %%",
+                                        node.info().id(),
+                                        100 * node.usedFraction()))
+                        .orElse("");
+        line(
+                out,
+                "capacity",
+                String.format(
+                        Locale.ROOT,
+                        "%s of %s (%.1f %%), %s free%s",
+                        size(status.usedBytes()),
+                        size(status.capacityBytes()),
+                        100.0 * status.usedBytes() / Math.max(1, status.capacityBytes()),
+                        size(status.capacityBytes() - status.usedBytes()),
+                        fullest));
+    }
+
+    private static String lower(NodeHealth health) {
+        return health.name().toLowerCase(Locale.ROOT);
+    }
+
+    public static String size(long bytes) {
+        double value = bytes;
+        int unit = 0;
+        while (value >= 1_024 && unit < UNITS.length - 1) {
+            value /= 1_024;
+            unit++;
+        }
+        return unit == 0 ? bytes + " B" : String.format(Locale.ROOT, "%.1f %s", value, UNITS[unit]);
+    }
+
+    private static void line(StringBuilder out, String label, String text) {
+        out.append((String.format(Locale.ROOT, "%-12s", label) + text).stripTrailing())
+                .append('\n');
+    }
+}

@@ -1,0 +1,141 @@
+package io.cyxcloud.admin.status.core;
+
+import io.cyxcloud.backup.purge.core.PendingErasures;
+import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
+import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.placement.selection.core.Protection;
+import io.cyxcloud.placement.selection.core.StoredSchemes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A snapshot of the cluster's state, from its log and metadata.
+ *
+ * @param atMs the time of the snapshot, in Unix ms
+ * @param redundancy null if the metadata service did not respond
+ * @param stored null if the metadata service did not respond
+ * @param erasures null if the metadata service did not respond
+ * @param rebuiltInMinute shards rebuilt in the last minute
+ * @param failedInMinute repair attempts that failed in the last minute
+ * @param log the last status of the checkpoint leader
+ * @param logReplicas null if the brokers did not describe them
+ * @param alerts active conditions that need an operator
+ * @param findings unavailable if the log or metadata could not be read, and degraded if the
+ *     reader's machine knows of a fault
+ */
+public record ClusterStatus(
+        long atMs,
+        ClusterMap map,
+        List<NodeStatus> nodes,
+        @Nullable RedundancySummary redundancy,
+        @Nullable StoredTotals stored,
+        @Nullable PendingErasures erasures,
+        List<RepairInFlight> repairs,
+        long rebuiltInMinute,
+        long failedInMinute,
+        LogRates rates,
+        CheckpointStatus log,
+        @Nullable LogRedundancy logReplicas,
+        List<Alert> alerts,
+        HealthVerdict findings) {
+    public ClusterStatus {
+        nodes = List.copyOf(nodes);
+        repairs = List.copyOf(repairs);
+        alerts = List.copyOf(alerts);
+    }
+
+    /** Returns the status of a cluster of which nothing is known but the findings. */
+    public static ClusterStatus unknown(long atMs, HealthVerdict findings) {
+        return new ClusterStatus(
+                atMs,
+                ClusterMap.EMPTY,
+                List.of(),
+                null,
+                null,
+                null,
+                List.of(),
+                0,
+                0,
+                new LogRates(0, 0),
+                CheckpointStatus.NONE,
+                null,
+                List.of(),
+                findings);
+    }
+
+    /** Returns whether some values are the last known ones, rather than current. */
+    public boolean isStale() {
+        return findings.state() == HealthVerdict.State.UNAVAILABLE;
+    }
+
+    public HealthVerdict verdict() {
+        if (isStale() && nodes.isEmpty()) {
+            return findings.with(alerts);
+        }
+        List<String> unknown =
+                logReplicas == null
+                        ? List.of(
+                                "the log's redundancy is unknown: its controller did not describe the replicas")
+                        : List.of();
+        return findings.and(HealthVerdict.of(map, nodes, redundancy))
+                .and(HealthVerdict.of(List.of(), unknown))
+                .with(alerts);
+    }
+
+    /** Returns the bytes used on the nodes whose space is known. */
+    public long usedBytes() {
+        return nodes.stream()
+                .filter(node -> node.freeBytes() >= 0)
+                .mapToLong(NodeStatus::usedBytes)
+                .sum();
+    }
+
+    /** Returns the bytes that the nodes use or can still fill. Other files do not count. */
+    public long capacityBytes() {
+        return fileSystemBytes().values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Returns STANDARD's scheme, and its usable capacity within {@link #capacityBytes}. */
+    public Protection protection() {
+        Map<Object, Long> known = fileSystemBytes();
+        long largest = known.values().stream().max(Long::compare).orElse(0L);
+        // A disk that is away must not make the others look useless.
+        return Protection.of(
+                map,
+                node ->
+                        known.getOrDefault(
+                                fileSystem(node), Math.min(largest, node.capacityBytes())));
+    }
+
+    /** Describes the scheme, the capacity and what may fail, one sentence per line. */
+    public List<String> summary() {
+        List<String> lines = new ArrayList<>(List.of(Tolerance.of(this).statement()));
+        if (!nodes.isEmpty()) {
+            lines.addAll(protection().lines());
+        }
+        return lines;
+    }
+
+    /** Nodes on one file system each report all of its free space. */
+    private Map<Object, Long> fileSystemBytes() {
+        List<NodeStatus> known = nodes.stream().filter(node -> node.freeBytes() >= 0).toList();
+        Map<Object, Long> bytes = new HashMap<>();
+        known.forEach(node -> bytes.merge(fileSystem(node.info()), node.freeBytes(), Math::max));
+        known.forEach(node -> bytes.merge(fileSystem(node.info()), node.usedBytes(), Long::sum));
+        return bytes;
+    }
+
+    private static Object fileSystem(NodeInfo node) {
+        return node.location().fileSystem().isEmpty() ? node.id() : node.location();
+    }
+
+    /** Returns the bytes in each scheme; none if the metadata service did not respond. */
+    public StoredSchemes storedSchemes() {
+        return StoredSchemes.of(map, redundancy == null ? List.of() : redundancy.all());
+    }
+}

@@ -1,0 +1,176 @@
+package io.cyxcloud.admin.status.core;
+
+import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.placement.selection.core.StandardClass;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The overall health of the cluster and the reasons for it.
+ *
+ * @param reasons human-readable reasons, most severe first; empty when healthy
+ */
+public record HealthVerdict(State state, List<String> reasons) {
+    /**
+     * A node that is fuller than this needs attention, because the other nodes are filling up too.
+     */
+    static final double FILL_MAX = 0.9;
+
+    private static final int NAMES_MAX = 16;
+
+    /** Health states in order of increasing severity. */
+    public enum State {
+        /** All data has all its shards, and no fault is known. */
+        HEALTHY(0),
+        /** Reads and writes work, but redundancy or free capacity is reduced. */
+        DEGRADED(1),
+        /** Some data is unreadable, writes are impossible, or the state is unknown. */
+        UNAVAILABLE(2);
+
+        private final int exitStatus;
+
+        State(int exitStatus) {
+            this.exitStatus = exitStatus;
+        }
+
+        /** Returns the exit status of {@code cyxcloud status}. */
+        public int exitStatus() {
+            return exitStatus;
+        }
+    }
+
+    public HealthVerdict {
+        reasons = List.copyOf(reasons);
+        if ((state == State.HEALTHY) != reasons.isEmpty()) {
+            throw new IllegalArgumentException(state + " for " + reasons);
+        }
+    }
+
+    /**
+     * Evaluates the cluster's health.
+     *
+     * @param redundancy null if the metadata service did not respond
+     */
+    public static HealthVerdict of(
+            ClusterMap map, List<NodeStatus> nodes, @Nullable RedundancySummary redundancy) {
+        List<String> critical = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
+        if (redundancy == null) {
+            critical.add("chunk health is unknown: the metadata service did not respond");
+        } else {
+            add(critical, redundancy.lostCount(), "chunk cannot be read", "chunks cannot be read");
+            add(
+                    warnings,
+                    redundancy.criticalCount(),
+                    "chunk may not survive another loss",
+                    "chunks may not survive another loss");
+            add(
+                    warnings,
+                    redundancy.degradedCount(),
+                    "chunk is missing shards",
+                    "chunks are missing shards");
+        }
+        if (nodes.isEmpty()) {
+            critical.add("no disks are known");
+        }
+        checkWritable(map, nodes.size(), critical);
+        add(warnings, in(nodes, NodeHealth.FAILED), "disk has failed", "disks have failed");
+        add(warnings, in(nodes, NodeHealth.SUSPECTED), "disk is silent", "disks are silent");
+        // Full nodes have their own alert.
+        List<NodeStatus> degraded =
+                in(nodes, NodeHealth.DEGRADED).filter(node -> !node.info().full()).toList();
+        add(
+                warnings,
+                degraded.stream().filter(node -> !node.problem().isEmpty()),
+                "disk is unhealthy",
+                "disks are unhealthy");
+        add(
+                warnings,
+                degraded.stream().filter(node -> node.problem().isEmpty()),
+                "disk is slow or unreachable",
+                "disks are slow or unreachable");
+        add(
+                warnings,
+                nodes.stream().filter(node -> node.usedFraction() > FILL_MAX),
+                "disk is more than 90 % full",
+                "disks are more than 90 % full");
+        add(
+                warnings,
+                nodes.stream().filter(NodeStatus::isUnchecked),
+                "disk has not confirmed its shards yet",
+                "disks have not confirmed their shards yet");
+        for (NodeStatus node : nodes) {
+            if (node.isCheckingShards()) {
+                warnings.add(node.info().id() + " has damaged files, and is checking its shards");
+            }
+        }
+        return of(critical, warnings);
+    }
+
+    /** Returns the verdict with reasons for being unavailable, and for being degraded. */
+    public static HealthVerdict of(List<String> critical, List<String> warnings) {
+        State state =
+                !critical.isEmpty()
+                        ? State.UNAVAILABLE
+                        : warnings.isEmpty() ? State.HEALTHY : State.DEGRADED;
+        return new HealthVerdict(
+                state, Stream.concat(critical.stream(), warnings.stream()).toList());
+    }
+
+    /** Returns the worse state with the reasons of both, those of the worse one first. */
+    public HealthVerdict and(HealthVerdict other) {
+        return other.state.compareTo(state) > 0
+                ? other.and(this)
+                : new HealthVerdict(
+                        state, Stream.concat(reasons.stream(), other.reasons.stream()).toList());
+    }
+
+    /**
+     * Adds the alerts' messages as reasons, critical ones first, and worsens the state to match.
+     */
+    public HealthVerdict with(List<Alert> alerts) {
+        var critical = alerts.stream().filter(Alert::critical).map(Alert::message).toList();
+        var others = alerts.stream().filter(one -> !one.critical()).map(Alert::message).toList();
+        return of(critical, List.of()).and(this).and(of(List.of(), others));
+    }
+
+    /** Returns the verdict for a cluster that cannot be queried at all. */
+    public static HealthVerdict unreachable(String reason) {
+        return new HealthVerdict(State.UNAVAILABLE, List.of(reason));
+    }
+
+    /** Checks that a default PUT would reach its write quorum. */
+    private static void checkWritable(ClusterMap map, int members, List<String> critical) {
+        StorageClass standard = StandardClass.of(map);
+        int needed = standard.scheme().writeQuorum();
+        int usable = StandardClass.storableShards(map, node -> node.health().acceptsShards());
+        if (members > 0 && usable < needed) {
+            critical.add(
+                    "%d disks accept shards: a write of class %s needs %d"
+                                    .formatted(map.healthyCount(), standard.name(), needed)
+                            + (usable < map.healthyCount() ? ", spread over more machines" : ""));
+        }
+    }
+
+    private static Stream<NodeStatus> in(List<NodeStatus> nodes, NodeHealth health) {
+        return nodes.stream().filter(node -> node.info().health() == health);
+    }
+
+    private static void add(
+            List<String> reasons, Stream<NodeStatus> nodes, String one, String many) {
+        List<String> ids = nodes.map(node -> node.info().id().value()).toList();
+        String names = ids.size() > NAMES_MAX ? "" : ": " + String.join(", ", ids);
+        add(reasons, ids.size(), one + names, many + names);
+    }
+
+    private static void add(List<String> reasons, long count, String one, String many) {
+        if (count > 0) {
+            reasons.add(count + " " + (count == 1 ? one : many));
+        }
+    }
+}

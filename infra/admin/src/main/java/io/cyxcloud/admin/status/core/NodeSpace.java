@@ -1,0 +1,65 @@
+package io.cyxcloud.admin.status.core;
+
+import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.events.integrity.AlertKind;
+import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.value.ClusterMap;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The disk space of the nodes, from one recent heartbeat of each. Immutable.
+ *
+ * @param heartbeats at most one per node
+ */
+public record NodeSpace(List<Heartbeat> heartbeats) {
+    /** Writes of class STANDARD stop when 4 of 14 nodes are full; this acts at 3. */
+    private static final int PRESSURE_DIVISOR = 5;
+
+    public static NodeSpace of(Collection<Heartbeat> heartbeats) {
+        return new NodeSpace(List.copyOf(heartbeats));
+    }
+
+    /**
+     * The alert for full nodes. Whether writes fail is part of the {@link HealthVerdict} already.
+     */
+    public static Optional<Alert> alert(ClusterMap map) {
+        int fullCount = map.fullCount();
+        if (fullCount == 0) {
+            return Optional.empty();
+        }
+        String message =
+                "%d of %d disks are full: delete objects and run 'cyxcloud history trim'"
+                                .formatted(fullCount, map.nodes().size())
+                        + " to free their space now, or add capacity";
+        return Optional.of(new Alert(AlertKind.NODE_DISKS_FULL, false, message));
+    }
+
+    /** Bytes in segment files, garbage included. */
+    public long usedBytes() {
+        return heartbeats.stream().mapToLong(Heartbeat::usedBytes).sum();
+    }
+
+    /** Bytes of shards that have not been deleted. */
+    public long liveBytes() {
+        return heartbeats.stream().mapToLong(Heartbeat::liveBytes).sum();
+    }
+
+    public long fullCount() {
+        return heartbeats.stream().filter(Heartbeat::isFull).count();
+    }
+
+    /**
+     * Whether more than a fifth of the nodes are at least {@code percent} full. Garbage does not
+     * count, because compaction frees it without giving up history.
+     */
+    public boolean isUnderPressure(int percent) {
+        long count =
+                heartbeats.stream()
+                        .filter(heartbeat ->
+                                heartbeat.liveBytes() >= heartbeat.usableBytes() / 100.0 * percent)
+                        .count();
+        return count * PRESSURE_DIVISOR > heartbeats.size();
+    }
+}

@@ -1,0 +1,95 @@
+package io.cyxcloud.admin.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.repair.core.balance.ClusterBalance;
+import io.cyxcloud.repair.core.pace.ReadLatencyThrottler;
+import io.cyxcloud.repair.core.pace.ThrottleLimits;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class RebalanceRoutesTest {
+    private static NodeInfo node(String id, NodeHealth health) {
+        return new NodeInfo(
+                new NodeId(id),
+                new NodeLocation("dc1", "r1"),
+                new NodeEndpoint("localhost", 1),
+                1_000,
+                health);
+    }
+
+    @Test
+    void statusShowsRepairThrottle() {
+        ReadLatencyThrottler throttle = new ReadLatencyThrottler(ThrottleLimits.DEFAULT);
+        assertThat(RebalanceRoutes.report(throttle)).contains("100 %", "no gateway reads");
+        for (int second = 1; second <= 120; second++) {
+            throttle.onHeartbeat(heartbeat(second < 90 ? 2_000 : 9_000), 1_000L * second);
+        }
+        assertThat(RebalanceRoutes.report(throttle))
+                .contains("use 13 % of", "at a disk, baseline 2.0 ms");
+    }
+
+    private static Heartbeat heartbeat(long gatewayReadP99Us) {
+        return new Heartbeat(
+                new NodeId("n1"),
+                new NodeLocation("dc1", "r1"),
+                new NodeEndpoint("localhost", 1),
+                1_000,
+                0,
+                0,
+                1,
+                1,
+                "",
+                "test",
+                1,
+                "",
+                0,
+                0,
+                0,
+                0,
+                0,
+                100,
+                gatewayReadP99Us,
+                0,
+                -1);
+    }
+
+    @Test
+    void statusShowsUtilizationOfWritableNodes() {
+        ClusterMap map =
+                new ClusterMap(
+                        1,
+                        List.of(
+                                node("n1", NodeHealth.HEALTHY),
+                                node("n2", NodeHealth.HEALTHY),
+                                node("n3", NodeHealth.DRAINING)));
+        ClusterBalance balance =
+                ClusterBalance.of(
+                        map,
+                        Map.of(
+                                new NodeId("n1"), 300L,
+                                new NodeId("n2"), 100L,
+                                new NodeId("n3"), 900L));
+        assertThat(RebalanceRoutes.report(true, balance))
+                .contains("is paused", "use 20.0 %", "up to 10.0 %")
+                .containsPattern("n1 +30.0 % +\\+10.0")
+                .containsPattern("n2 +10.0 % +-10.0")
+                .doesNotContain("n3");
+        assertThat(RebalanceRoutes.report(false, balance)).contains("is active");
+        assertThat(
+                        RebalanceRoutes.json(
+                                        true,
+                                        balance,
+                                        new ReadLatencyThrottler(ThrottleLimits.of(0.1)))
+                                .toString())
+                .contains("\"paused\":true", "\"usedShares\":{\"n1\":0.3,\"n2\":0.1}");
+    }
+}

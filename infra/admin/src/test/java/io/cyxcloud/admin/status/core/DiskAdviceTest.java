@@ -1,0 +1,71 @@
+package io.cyxcloud.admin.status.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.value.AdminState;
+import io.cyxcloud.events.value.AdminStateKind;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.placement.api.query.ChunkCoding;
+import io.cyxcloud.placement.api.query.ChunkCount;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class DiskAdviceTest {
+    private static final long NOW_MS = 100_000;
+
+    @Test
+    void theNextDiskWaitsForTheCountTheRepairAndTheLog() {
+        assertThat(obstacle(0, 2, 3, 3)).isEmpty();
+        assertThat(obstacle(90_000, 2, 3, 3))
+                .contains("the shards have not been counted since m1-d1 left");
+        assertThat(obstacle(0, 2, 2, 3)).contains("repair has not finished");
+        assertThat(obstacle(0, 0, 1, 3)).contains("some data has no redundancy");
+        assertThat(obstacle(0, 2, 3, 2)).contains("the log has fewer than three replicas in sync");
+    }
+
+    @Test
+    void theNextDiskWaitsForADiskThatDoesNotRespond() {
+        var map = new ClusterMap(1, List.of(node("m1-d1", NodeHealth.DEGRADED, null)));
+        assertThat(DiskAdvice.obstacle(map, RedundancySummary.of(List.of(), 0), log(3), NOW_MS))
+                .contains("m1-d1 has a disk problem");
+    }
+
+    private static Optional<String> obstacle(
+            long countAgeMs, int parityShards, int availableCount, int replicaCount) {
+        AdminState removed = new AdminState(AdminStateKind.REMOVED, 1, NOW_MS - 60_000, 0);
+        var map = new ClusterMap(1, List.of(node("m1-d1", NodeHealth.OFFLINE, removed)));
+        var coding =
+                new ChunkCoding(
+                        "STANDARD", RedundancyScheme.reedSolomon(1, parityShards), List.of());
+        var count =
+                new ChunkCount(coding, availableCount, availableCount - 1, false, 1, 1, List.of());
+        return DiskAdvice.obstacle(
+                map, RedundancySummary.of(List.of(count), countAgeMs), log(replicaCount), NOW_MS);
+    }
+
+    private static NodeInfo node(String disk, NodeHealth health, @Nullable AdminState state) {
+        var location = new NodeLocation("dc1", "r1", disk.substring(0, 2), "");
+        return new NodeInfo(
+                new NodeId(disk), location, new NodeEndpoint("host", 1), 1, health, state);
+    }
+
+    private static LogRedundancy log(int replicaCount) {
+        Set<Integer> ids = IntStream.range(0, replicaCount).boxed().collect(Collectors.toSet());
+        return new LogRedundancy(
+                ids.stream()
+                        .map(id -> new LogRedundancy.Replica(id, "r" + id, "m1", true, true))
+                        .toList(),
+                List.of(new LogRedundancy.Partition(ids, ids, 2)));
+    }
+}

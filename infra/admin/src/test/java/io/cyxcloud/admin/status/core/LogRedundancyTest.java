@@ -1,0 +1,65 @@
+package io.cyxcloud.admin.status.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.admin.status.core.LogRedundancy.Loss;
+import io.cyxcloud.events.integrity.Alert;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LogRedundancyTest {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    a   | 1 | DATA_LOST   | DATA_LOST
+                    aa  | 2 | WRITES_STOP | DATA_LOST
+                    aaa | 2 | SURVIVED    | DATA_LOST
+                    ab  | 2 | WRITES_STOP | WRITES_STOP
+                    aab | 3 | WRITES_STOP | WRITES_STOP
+                    abc | 2 | SURVIVED    | SURVIVED
+                    abc | 1 | DATA_LOST   | DATA_LOST
+                    abC | 2 | WRITES_STOP | WRITES_STOP
+                    aaB | 3 | WRITES_STOP | DATA_LOST
+                    """)
+    void ratesTheWorstLoss(String hosts, int minInSync, Loss replica, Loss host) {
+        assertThat(log(hosts, minInSync).replicaLoss()).isEqualTo(replica);
+        assertThat(log(hosts, minInSync).hostLoss()).isEqualTo(host);
+    }
+
+    @Test
+    void aReplicaThatIsDownRaisesAnAlert() {
+        assertThat(log("abc", 2).alert()).isEmpty();
+        assertThat(log("abC", 2).alert().map(Alert::critical)).hasValue(false);
+        assertThat(log("aB", 2).alert().map(Alert::critical)).hasValue(true);
+        assertThat(log("abC", 2).summary())
+                .isEqualTo("2 of 3 replicas in sync on r0, r1, r2 (down)");
+    }
+
+    /** Each letter is a replica's host. A capital letter is a replica that is down. */
+    static LogRedundancy log(String hosts, int minInSync) {
+        List<LogRedundancy.Replica> replicas =
+                IntStream.range(0, hosts.length())
+                        .mapToObj(id -> {
+                            char host = hosts.charAt(id);
+                            return new LogRedundancy.Replica(
+                                    id,
+                                    "r" + id,
+                                    Character.toString(Character.toLowerCase(host)),
+                                    Character.isLowerCase(host),
+                                    true);
+                        })
+                        .toList();
+        Set<Integer> all = IntStream.range(0, hosts.length()).boxed().collect(Collectors.toSet());
+        Set<Integer> live =
+                all.stream().filter(id -> replicas.get(id).live()).collect(Collectors.toSet());
+        return new LogRedundancy(
+                replicas, List.of(new LogRedundancy.Partition(all, live, minInSync)));
+    }
+}

@@ -1,0 +1,111 @@
+package io.cyxcloud.cli.migrate;
+
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.job.JobApi;
+import io.cyxcloud.cli.options.AdminJobs;
+import io.cyxcloud.cli.options.AdminOptions;
+import io.cyxcloud.events.json.Json;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Shows and controls jobs of every kind. */
+@Command(
+        name = "job",
+        description = "Show and control jobs, such as migrations and restores.",
+        synopsisSubcommandLabel = "COMMAND",
+        footer = {
+            "Examples:",
+            "  cyxcloud job list replication",
+            "  cyxcloud job throttle migration/photos 50MiB"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the field
+public final class JobCommand {
+    private static final String ID = "Job id, such as migration/photos.";
+
+    @Spec private CommandSpec spec;
+
+    @Command(name = "list", description = "List the running and recent jobs with their progress.")
+    void list(
+            @Mixin AdminOptions admin,
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "PREFIX",
+                            description = "Only jobs whose ids start with this.")
+                    @Nullable String prefix,
+            @Option(
+                            names = "--json",
+                            description =
+                                    "Print one JSON object per line, with the first problems.")
+                    boolean json)
+            throws IOException, InterruptedException {
+        try (AdminClient client = admin.open("job")) {
+            String after = "";
+            while (after != null) {
+                JobApi.JobList page =
+                        client.call(JobApi.LIST, new JobApi.JobsRequest(prefix, after));
+                if (after.isEmpty() && page.jobs().isEmpty() && !json) {
+                    print("no jobs");
+                }
+                page.jobs().forEach(job -> print(json ? Json.text(job) : AdminJobs.describe(job)));
+                after = page.next();
+            }
+        }
+    }
+
+    @Command(name = "pause", description = "Pause a job.")
+    void pause(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0", paramLabel = "JOB", description = ID) String id)
+            throws IOException, InterruptedException {
+        update(admin, new JobApi.JobUpdate(id, true, null));
+    }
+
+    @Command(name = "resume", description = "Continue a paused job.")
+    void resume(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0", paramLabel = "JOB", description = ID) String id)
+            throws IOException, InterruptedException {
+        update(admin, new JobApi.JobUpdate(id, false, null));
+    }
+
+    @Command(name = "throttle", description = "Change the rate limit of a job.")
+    void throttle(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0", paramLabel = "JOB", description = ID) String id,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "RATE",
+                            description =
+                                    "Per second: bytes for a migration or replication, such as 50MiB, and otherwise objects. 0 is no limit.")
+                    String rate)
+            throws IOException, InterruptedException {
+        update(admin, new JobApi.JobUpdate(id, null, RunOptions.parseRate(rate)));
+    }
+
+    @Command(
+            name = "cancel",
+            description = "End a job. Its changes so far stay.",
+            footer = "A migration also stops reading through, so only the copied objects stay.")
+    void cancel(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0", paramLabel = "JOB", description = ID) String id)
+            throws IOException, InterruptedException {
+        print(AdminJobs.describe(admin.call(JobApi.CANCEL, new JobApi.JobId(id))));
+    }
+
+    private void update(AdminOptions admin, JobApi.JobUpdate change)
+            throws IOException, InterruptedException {
+        print(AdminJobs.describe(admin.call(JobApi.UPDATE, change)));
+    }
+
+    private void print(String line) {
+        spec.commandLine().getOut().println(line);
+        spec.commandLine().getOut().flush();
+    }
+}

@@ -1,0 +1,130 @@
+package io.cyxcloud.cli.objects;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cyxcloud.admin.history.HistoryApi;
+import io.cyxcloud.admin.job.JobApi;
+import io.cyxcloud.cli.options.AdminJobs;
+import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.placement.restore.RestoreStep;
+import io.cyxcloud.placement.restore.RestoreStep.Outcome;
+import java.io.PrintWriter;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Prints the output of a restore as text or JSON: one line per change, progress once per second,
+ * and a summary. Not thread-safe.
+ */
+final class RestoreReport {
+    private static final long PROGRESS_EVERY_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final PrintWriter out;
+    private final PrintWriter err;
+    private final boolean json;
+    private final LongSupplier nowNs;
+    private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
+
+    private long lastProgressNs;
+
+    /**
+     * Creates a report.
+     *
+     * @param err receives the progress lines
+     */
+    RestoreReport(PrintWriter out, PrintWriter err, boolean json, LongSupplier nowNs) {
+        this.out = out;
+        this.err = err;
+        this.json = json;
+        this.nowNs = nowNs;
+        this.lastProgressNs = nowNs.getAsLong();
+    }
+
+    void print(JobApi.Output output) {
+        output.lines().forEach(line -> step(AdminJobs.parse(line, RestoreStep.class)));
+        keysScanned(output.job().done());
+    }
+
+    void step(RestoreStep step) {
+        counts.merge(step.outcome(), 1L, Long::sum);
+        String action = step.action();
+        if (json) {
+            ObjectNode line = JsonNodeFactory.instance.objectNode();
+            line.put("key", step.key());
+            line.put("action", action);
+            line.put("outcome", name(step.outcome()));
+            if (!step.detail().isEmpty()) {
+                line.put("detail", step.detail());
+            }
+            out.println(line);
+        } else {
+            out.println(
+                    step.changes()
+                            ? action + " " + Terminal.escape(step.key())
+                            : "NOT "
+                                    + action
+                                    + " "
+                                    + Terminal.escape(step.key())
+                                    + ": "
+                                    + step.detail());
+        }
+    }
+
+    private void keysScanned(long keyCount) {
+
+        if (nowNs.getAsLong() - lastProgressNs >= PROGRESS_EVERY_NS) {
+            lastProgressNs = nowNs.getAsLong();
+            err.printf(
+                    Locale.ROOT,
+                    "%,d keys scanned, %,d changes%n",
+                    keyCount,
+                    counts.values().stream().mapToLong(Long::longValue).sum());
+            err.flush();
+        }
+    }
+
+    void printSummary(HistoryApi.RestoreResult result) {
+        long unlisted =
+                result.changed()
+                        + result.skipped()
+                        - counts.values().stream().mapToLong(Long::longValue).sum();
+        if (unlisted > 0) {
+            err.printf(
+                    Locale.ROOT,
+                    "%,d keys are missing from this report. In all: %s%n",
+                    unlisted,
+                    result.summary());
+            err.flush();
+        }
+        if (json) {
+            ObjectNode line = JsonNodeFactory.instance.objectNode();
+            line.put("keys", result.count());
+            for (Outcome outcome : Outcome.values()) {
+                line.put(name(outcome), count(outcome));
+            }
+            out.println(line);
+        } else {
+            Outcome changed = count(Outcome.PLANNED) > 0 ? Outcome.PLANNED : Outcome.MADE;
+            out.printf(
+                    Locale.ROOT,
+                    "%,d keys scanned: %,d changes %s, %,d overtaken by writes, %,d impossible%n",
+                    result.count(),
+                    count(changed),
+                    name(changed),
+                    count(Outcome.OVERTAKEN),
+                    count(Outcome.IMPOSSIBLE));
+        }
+        out.flush();
+    }
+
+    private long count(Outcome outcome) {
+        return counts.getOrDefault(outcome, 0L);
+    }
+
+    private static String name(Outcome outcome) {
+        return outcome.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,405 @@
+package io.cyxcloud.cli.recovery;
+
+import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.backup.reconcile.LostChanges;
+import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.machine.core.DiskEntry;
+import io.cyxcloud.machine.core.MachineEntry;
+import io.cyxcloud.machine.core.Roster;
+import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.machine.disk.DiskLabel;
+import io.cyxcloud.machine.disk.DiskSet;
+import io.cyxcloud.machine.disk.RosterFile;
+import io.cyxcloud.machine.log.ForeignReplicas;
+import io.cyxcloud.machine.peer.OwnAddress;
+import io.cyxcloud.machine.peer.SharedFiles;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.json.EventJson;
+import io.cyxcloud.server.machine.Machine;
+import io.cyxcloud.server.machine.MachineOptions;
+import io.cyxcloud.server.machine.Recovery;
+import io.cyxcloud.tools.archive.ArchiveLocation;
+import io.cyxcloud.tools.restore.LogRecovery;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Inspects what is left of the log, explains how it can be recovered, and asks. */
+@Command(
+        name = "recover",
+        description = "Recover the metadata after the log was lost or damaged.",
+        footer = {
+            "It inspects what is left, prints its plan and asks.",
+            "Without DIR, --from and --disk, it checks the running cluster. If the log has lost"
+                    + " records, it rebuilds the metadata from those that remain.",
+            "Otherwise it builds a new log from the backup on the disks, or from an export. Stop"
+                    + " the cluster first. Separate roles need new, empty brokers, which the disks"
+                    + " must not reach until it has finished.",
+            "If it is interrupted, run it again. A new log then needs --damaged on servers, and"
+                    + " otherwise new brokers.",
+            "Examples:",
+            "  cyxcloud recover",
+            "  cyxcloud recover /mnt/d1 /mnt/d2 /mnt/d3 /mnt/d4",
+            "  cyxcloud recover /mnt/d* --from /backup/log",
+            "  cyxcloud recover --from /backup/log --dry-run",
+            "  cyxcloud recover /mnt/disk-* --key-file master.key --config operator.yaml",
+            "Exit code: 0 on success, 1 on failure or if --dry-run finds a damaged backup file."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class RecoverCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+
+    @Parameters(
+            paramLabel = "DIR",
+            arity = "0..*",
+            description =
+                    "Disks of stopped servers, or data directories of stopped disk processes, or their parents.")
+    private List<Path> directories = new ArrayList<>();
+
+    @Option(
+            names = "--from",
+            paramLabel = "LOCATION",
+            description = "Restore what 'log export' wrote there, instead of the disks' backup.")
+    private @Nullable String export;
+
+    @Option(
+            names = "--disk",
+            paramLabel = "ID=HOST:PORT",
+            description = "Read from this running disk process instead. Repeat it for every disk.")
+    private Map<String, String> nodes = new LinkedHashMap<>();
+
+    @Option(
+            names = "--key-file",
+            paramLabel = "FILE",
+            description = "The gateways' key file. Default: ingest.keyFile.")
+    private @Nullable Path keyFile;
+
+    @Option(
+            names = "--lost",
+            paramLabel = "NAME",
+            split = ",",
+            description =
+                    "Remove this disk or machine of a server cluster for good, such as m1-d2 or m2."
+                            + " Needed for each disk with a log replica that is not listed.")
+    private List<String> lost = new ArrayList<>();
+
+    @Option(
+            names = "--damaged",
+            description =
+                    "Set aside the log replicas of servers, and add their intact records to the backup's.")
+    private boolean isDamaged;
+
+    @Option(
+            names = "--log",
+            paramLabel = "ID",
+            description = "The log to restore, if the command reports several.")
+    private @Nullable String log;
+
+    @Option(
+            names = "--accept-loss",
+            description = "Continue although a backup has changes that are not restored.")
+    private boolean acceptsLoss;
+
+    @Option(
+            names = "--force",
+            description = "Rebuild a running cluster even if no loss was detected.")
+    private boolean force;
+
+    @Option(
+            names = "--report",
+            paramLabel = "FILE",
+            description =
+                    "Append a running cluster's lost changes to this file. Default:"
+                            + " lost-changes-GENERATION.jsonl in the current directory.")
+    private @Nullable Path report;
+
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Only verify, and print the plan. For a running cluster, also print the lost"
+                            + " changes as JSON lines.")
+    private boolean dryRun;
+
+    @Option(names = "--yes", description = "Skip the confirmation.")
+    private boolean yes;
+
+    @Option(names = "--json", description = "Print the result as a JSON object.")
+    private boolean json;
+
+    @Mixin private BrokerOptions broker;
+
+    /** Starts the brokers, and returns the directories of the replicas that they replace. */
+    private interface Brokers {
+        List<Path> start() throws IOException, InterruptedException;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        boolean isOfServers = directories.stream().anyMatch(DiskLabel::existsIn);
+        if ((!lost.isEmpty() || isDamaged) && !isOfServers) {
+            throw new OperatorException(
+                    "--lost and --damaged apply only to servers: list all their disks, as in"
+                            + " 'cyxcloud recover --damaged /mnt/d1 /mnt/d2'");
+        }
+        boolean isRunning = directories.isEmpty() && nodes.isEmpty() && export == null;
+        if (isRunning && log != null) {
+            throw new OperatorException("--log needs disks, --from or --disk");
+        }
+        if (!isRunning && (force || report != null)) {
+            throw new OperatorException("--force and --report apply only to a running cluster");
+        }
+        if (!directories.isEmpty() && !nodes.isEmpty()) {
+            throw new OperatorException("specify either directories or --disk, not both");
+        }
+        try {
+            if (isRunning) {
+                recoverRunning();
+            } else if (isOfServers) {
+                recoverServer();
+            } else {
+                recoverRoles();
+            }
+            return 0;
+        } catch (LogUnavailableException | KafkaException | IOException e) {
+            throw new OperatorException("the recovery did not finish: " + e.getMessage(), e);
+        }
+    }
+
+    private void recoverRunning() throws IOException, InterruptedException {
+        try {
+            var _ = broker.awaitBroker("recover");
+        } catch (OperatorException e) {
+            throw new OperatorException(
+                    e.getMessage() + ". If the cluster cannot start, stop it, and list its disks",
+                    e);
+        }
+        CyxConfig config = withKeyFile(broker.loader("recover")).load();
+        if (dryRun) {
+            long count =
+                    LostChanges.find(
+                            config.kafka(), line -> Terminal.print(spec, line), this::progress);
+            progress("%,d lost changes found".formatted(count));
+        }
+        new Reconciliation(config, report, force, acceptsLoss, this::progress)
+                .run(this::approve)
+                .ifPresent(result -> Terminal.printResult(spec, json && !dryRun, result));
+    }
+
+    private void recoverRoles() throws IOException, InterruptedException {
+        CyxConfig config = withKeyFile(broker.loader("recover")).load();
+        Brokers brokers =
+                () -> {
+                    var _ = broker.awaitBroker("recover");
+                    return List.of();
+                };
+        try (NodeBackup backup =
+                nodes.isEmpty()
+                        ? NodeBackup.ofDisks(config, directories, dryRun, this::progress)
+                        : NodeBackup.ofNodes(config, endpoints())) {
+            if (restore(config, backup, List.of(), brokers)) {
+                progress(
+                        "Next: delete the data directory of each repair role, and start all roles.");
+            }
+        }
+    }
+
+    /** Restores into new replicas on the machine of the first disk. */
+    private void recoverServer() throws IOException, InterruptedException {
+        List<Disk> disks = directories.stream().flatMap(path -> Disk.in(path).stream()).toList();
+        if (disks.size() < directories.size()) {
+            throw new OperatorException("list only disks of servers that have an intact disk.json");
+        }
+        MachineEntry self =
+                RosterFile.read(disks.getFirst().rosterFile())
+                        .machine(disks.getFirst().name().machine())
+                        .orElseThrow();
+        // The S3 port is never opened, but the roster keeps it.
+        ConfigLoader settings =
+                broker.settings().setIfAbsent("gateway.port", String.valueOf(self.s3Port()));
+        if (OwnAddress.isOwn(self.address())) { // the server may have been restricted to it
+            settings = settings.setIfAbsent("machine.address", self.address());
+        }
+        List<Path> forShards = new ArrayList<>();
+        List<Path> forMetadata = new ArrayList<>();
+        for (Disk disk : disks) {
+            if (disk.label().machine().equals(disks.getFirst().label().machine())) {
+                // The first disk's roster may be older than this disk.
+                boolean metadataOnly =
+                        DiskSet.readRoster(disk)
+                                .flatMap(roster -> roster.machine(self.number()))
+                                .orElse(self)
+                                .disk(disk.number())
+                                .filter(DiskEntry::metadataOnly)
+                                .isPresent();
+                (metadataOnly ? forMetadata : forShards).add(disk.root());
+            }
+        }
+        Recovery recovery = new Recovery(disks, lost, isDamaged);
+        if (dryRun) {
+            // Opening the machine would update the roster and the keys on its disks.
+            try (DiskSet locked = DiskSet.open(forShards, forMetadata)) {
+                recovery.check(locked.storedRoster(), self.number());
+                Path keys =
+                        Optional.ofNullable(keyFile)
+                                .or(() -> SharedFiles.newestKeyFile(locked.healthy()))
+                                .orElseThrow(() ->
+                                        new OperatorException(
+                                                "no disk has an intact key file: use --key-file"));
+                CyxConfig config =
+                        settings.set("ingest.keyFile", keys.toString(), "recover").load();
+                var _ = restoreServer(config, disks, locked.storedRoster(), List::of);
+            }
+            return;
+        }
+        MachineOptions options =
+                new MachineOptions(
+                        settings, forShards, forMetadata, "", "", false, System.getenv());
+        try (Machine machine = Machine.open(options, this::progress, this::progress)) {
+            recovery.check(machine.roster(), self.number());
+            CyxConfig config = withKeyFile(machine.operatorConfig()).load();
+
+            Brokers brokers =
+                    () -> {
+                        machine.startEmptyLog(recovery);
+                        return ForeignReplicas.directories(disks, machine.roster());
+                    };
+            if (restoreServer(config, disks, machine.roster(), brokers)) {
+                machine.finishRecovery();
+                progress("Next: start 'cyxcloud server' on every machine.");
+            }
+        }
+    }
+
+    private boolean restoreServer(
+            CyxConfig config, List<Disk> disks, Roster roster, Brokers brokers)
+            throws IOException, InterruptedException {
+        List<Path> replicas =
+                isDamaged ? ForeignReplicas.all(disks) : ForeignReplicas.directories(disks, roster);
+        if (!dryRun) {
+            LogRecovery.replayJournals(replicas);
+        }
+        try (NodeBackup backup = LogRecovery.backupOn(config, disks, dryRun, this::progress)) {
+            return restore(config, backup, replicas, brokers);
+        }
+    }
+
+    /** Returns false after a dry run. */
+    private boolean restore(
+            CyxConfig config, NodeBackup onDisks, List<Path> replicas, Brokers brokers)
+            throws IOException, InterruptedException {
+        LogRecovery recovery =
+                new LogRecovery(
+                        config.kafka(),
+                        backups(config, onDisks),
+                        replicas,
+                        wantedLog(),
+                        acceptsLoss,
+                        this::progress);
+        if (!dryRun) {
+            recovery.requireCertain();
+        }
+        LogRecovery.Report plan = recovery.preview();
+        if (plan.recoveryPointMs() == 0 && !isDamaged) {
+            throw new OperatorException(
+                    "these disks have no backup, only replicas of an earlier log. List all disks,"
+                            + " or add --damaged to restore that log");
+        }
+        String effects =
+                (isDamaged ? "set the log's replicas aside, and " : "")
+                        + (lost.isEmpty()
+                                ? ""
+                                : "remove " + String.join(", ", lost) + " for good, and ");
+        if (!approve(effects + "build a new log with:\n" + plan)) {
+            if (json) {
+                Terminal.print(spec, EventJson.render(plan));
+            }
+            if (!plan.damage().isEmpty()) {
+                throw new OperatorException("files are damaged, but the plan does not need them");
+            }
+            return false;
+        }
+        LogRecovery.Report result = recovery.run(brokers.start());
+        Terminal.print(spec, json ? EventJson.render(result) : "Restored:\n" + result);
+        progress(
+                "The shards of lost writes are deleted after metadata.unplacedRetention. Until"
+                        + " then, 'cyxcloud salvage' can read them.");
+        return true;
+    }
+
+    private List<BackupStore> backups(CyxConfig config, NodeBackup onDisks) throws IOException {
+        List<BackupStore> backups = new ArrayList<>();
+        if (export != null) {
+            backups.add(ArchiveLocation.open(export, config));
+        }
+        if (!directories.isEmpty() || !nodes.isEmpty()) {
+            backups.add(onDisks);
+            int count = onDisks.unreadableCount();
+            if (count > 0) {
+                progress(
+                        count
+                                + " files have too few shards to be read. They are unfinished writes,"
+                                + " unless disks are missing: check the recovery point");
+            }
+        }
+        return backups;
+    }
+
+    /** Prints a plan, and asks. Returns false in a dry run, and throws if the operator declines. */
+    private boolean approve(String plan) {
+        progress("Plan: " + plan);
+        if (!dryRun && !yes && !Terminal.confirm("Continue")) {
+            throw new OperatorException("nothing was recovered");
+        }
+        return !dryRun;
+    }
+
+    private @Nullable LogId wantedLog() {
+        if (log == null) {
+            return null;
+        }
+        String problem = "--log: expected an id such as 000001-NAME, not " + log;
+        return LogId.parse(log).orElseThrow(() -> new OperatorException(problem));
+    }
+
+    private ConfigLoader withKeyFile(ConfigLoader loader) {
+        return keyFile == null
+                ? loader
+                : loader.set("ingest.keyFile", keyFile.toString(), "--key-file");
+    }
+
+    private Map<NodeId, NodeEndpoint> endpoints() {
+        Map<NodeId, NodeEndpoint> endpoints = new HashMap<>();
+        try {
+            nodes.forEach((id, at) -> endpoints.put(new NodeId(id), NodeEndpoint.parse(at)));
+        } catch (IllegalArgumentException e) {
+            throw new OperatorException("--disk: " + e.getMessage(), e);
+        }
+        return endpoints;
+    }
+
+    private void progress(String line) {
+        Terminal.note(spec, line);
+    }
+}

@@ -1,0 +1,170 @@
+// The list of buckets, with their sizes.
+import {bytes, el, get, go, href, number, refresh, time} from '../page.js';
+import {child, children, s3, s3Xml, text, xml} from '../s3.js';
+import {actions, button, confirm, dialog, empty, field, heading, input, table, toast} from '../ui.js';
+
+/** The usage endpoint takes this many names. */
+const PAGE_SIZE = 100;
+
+export async function buckets(container, {prefix = '', after}, signal) {
+  const title = heading('Buckets', button('Create bucket', create, {class: 'primary'}));
+  let listing;
+  try {
+    listing = await s3Xml('GET', {
+      query: {'max-buckets': PAGE_SIZE, prefix: prefix || null, 'continuation-token': after},
+      signal,
+    });
+  } catch (failure) {
+    if (failure.code !== 'AccessDenied') throw failure;
+    container.replaceChildren(
+      title,
+      el(
+        'div',
+        {class: 'card'},
+        empty('Your policies do not allow you to list buckets. Open one by name.', openByName()),
+      ),
+    );
+    return;
+  }
+  const rows = children(child(listing, 'Buckets'), 'Bucket').map(row => ({
+    name: text(row, 'Name'),
+    createdMs: Date.parse(text(row, 'CreationDate')),
+  }));
+  const usage = await usageOf(
+    rows.map(row => row.name),
+    signal,
+  );
+  const next = text(listing, 'ContinuationToken');
+  const filter = el(
+    'form',
+    {
+      class: 'filters',
+      role: 'search',
+      onsubmit: event => {
+        event.preventDefault();
+        go('buckets', {prefix: filter.elements.prefix.value.trim()});
+      },
+    },
+    input('prefix', {type: 'search', value: prefix, 'aria-label': 'Name starts with', placeholder: 'Name starts with'}),
+    el('button', {}, 'Filter'),
+    openByName(),
+  );
+  container.replaceChildren(
+    title,
+    el(
+      'div',
+      {class: 'card'},
+      filter,
+      rows.length
+        ? table('Buckets', columns(usage), rows)
+        : empty(
+            prefix
+              ? `No bucket starts with "${prefix}". Change the filter.`
+              : 'There are no buckets yet. Create one to store objects.',
+          ),
+      actions(
+        after ? el('a', {class: 'button', href: href('buckets', {prefix})}, 'First page') : null,
+        next ? el('a', {class: 'button', href: href('buckets', {prefix, after: next})}, 'Next page') : null,
+      ),
+    ),
+  );
+}
+
+/** Returns the usage by name. It lacks the buckets that the user may not list. */
+export async function usageOf(names, signal) {
+  if (!names.length) return new Map();
+  try {
+    return new Map((await get('buckets/usage', {names}, signal)).buckets.map(row => [row.name, row]));
+  } catch (failure) {
+    if (failure.status !== 403 && !signal?.aborted) toast(new Error('Sizes are unavailable: ' + failure.message));
+    return new Map();
+  }
+}
+
+function columns(usage) {
+  const known = show => row => (usage.has(row.name) ? show(usage.get(row.name)) : '–');
+  return [
+    {title: 'Name', cell: row => el('a', {href: href('objects', {bucket: row.name})}, row.name)},
+    {
+      title: 'Size',
+      right: true,
+      cell: known(one => bytes(one.sizeBytes) + (one.quotaBytes ? ' of ' + bytes(one.quotaBytes) : '')),
+    },
+    {title: 'Objects', right: true, cell: known(one => number(one.objects))},
+    {title: 'Owner', cell: known(one => one.owner)},
+    {title: 'Created', cell: row => time(row.createdMs).slice(0, 10)},
+    {
+      title: 'Actions',
+      unseen: true,
+      cell: row =>
+        actions(
+          el('a', {class: 'button', href: href('bucket', {bucket: row.name})}, 'Settings'),
+          button('Delete', () => remove(row.name), {class: 'danger'}),
+        ),
+    },
+  ];
+}
+
+const openByName = () =>
+  button('Open by name', () =>
+    dialog({
+      title: 'Open a bucket',
+      action: 'Open',
+      submit: values => go('objects', values),
+      content: [
+        field('Bucket', input('bucket', {required: true})),
+        field('Prefix', input('prefix'), 'Needed if your access is limited to a prefix.'),
+      ],
+    }),
+  );
+
+async function create() {
+  const name = await dialog({
+    title: 'Create a bucket',
+    action: 'Create',
+    content: [
+      field(
+        'Name',
+        input('name', {required: true, minlength: 3, maxlength: 63}),
+        '3 to 63 lower-case letters, digits, dots and hyphens.',
+      ),
+      field('Versioning', input('versioning', {type: 'checkbox'}), 'Keeps every version until you delete it.'),
+      field(
+        'Object Lock',
+        input('lock', {type: 'checkbox'}),
+        'Lets you protect versions from deletion. It turns versioning on for good.',
+      ),
+    ],
+    submit: async ({name: bucket, versioning, lock}) => {
+      await s3('PUT', {bucket, headers: lock ? {'x-amz-bucket-object-lock-enabled': 'true'} : {}});
+      if (versioning && !lock) {
+        await s3('PUT', {
+          bucket,
+          query: {versioning: ''},
+          body: xml('VersioningConfiguration', xml('Status', 'Enabled')),
+        }).catch(failure => toast(new Error('The bucket was created, but without versioning: ' + failure.message)));
+      }
+      return bucket;
+    },
+  });
+  if (name) go('objects', {bucket: name});
+}
+
+async function remove(bucket) {
+  const done = await confirm({
+    title: `Delete ${bucket}?`,
+    action: 'Delete bucket',
+    typed: bucket,
+    text: 'The bucket must be empty. Its settings and its history are lost, and anyone can then take its name.',
+    submit: () =>
+      s3('DELETE', {bucket}).catch(failure => {
+        throw failure.code === 'BucketNotEmpty'
+          ? new Error('The bucket is not empty. Delete its objects and their versions first.')
+          : failure;
+      }),
+  });
+  if (done) {
+    toast(`Deleted ${bucket}.`);
+    refresh();
+  }
+}

@@ -1,0 +1,98 @@
+// Shows and controls jobs of every kind.
+import {MIB, MIGRATION, migrate, rateField} from '../buckets/migrations.js';
+import {addTarget, REPLICATION} from '../buckets/replication.js';
+import {bytes, can, el, get, href, number, post, refresh, time} from '../page.js';
+import {actions, button, confirm, dialog, empty, field, heading, input, live, table} from '../ui.js';
+import {steps} from './history.js';
+
+const RESTORE = {
+  controls: ({result}, bucket, control) =>
+    result?.skipped > 0 &&
+    control('Skipped keys', () =>
+      dialog({title: bucket, wide: true, content: steps('skipped', result.skipped, result.firstSkipped)}),
+    ),
+};
+
+/** The kinds that workers run. Any other job is a report of this console, which can only be stopped. */
+const KINDS = {
+  MIGRATION: {...MIGRATION, inBytes: true},
+  REPLICATION: {...REPLICATION, inBytes: true, continuous: true},
+  SCHEDULE: {continuous: true},
+  RESTORE,
+  REWRAP: {},
+};
+
+function state(job) {
+  const kind = KINDS[job.kind];
+  const unattended = job.idle ? 'idle' : 'waiting for a worker';
+  const name = kind && job.state === 'RUNNING' && !job.worker ? unattended : job.state.toLowerCase();
+  return job.rate ? `${name}, at most ${(kind.inBytes ? bytes : number)(job.rate)}/s` : name;
+}
+
+const progress = job =>
+  KINDS[job.kind]?.progress?.(job) ??
+  (job.message || `${number(job.done)}${job.total ? ' of ' + number(job.total) : ''} done`);
+
+const update = ({id}, change) => post('jobs/update', {id, ...change}).then(refresh);
+
+const limit = (job, inBytes) =>
+  dialog({
+    title: 'Limit the rate',
+    action: 'Save',
+    content: inBytes
+      ? rateField(job.rate)
+      : field('Objects per second', input('rate', {type: 'number', min: 0, value: job.rate}), '0 is no limit.'),
+    submit: ({rate}) => update(job, {rate: Math.round(rate * (inBytes ? MIB : 1))}),
+  });
+
+const stop = ({id, description, kind}) =>
+  confirm({
+    title: 'Stop this job?',
+    text: `${description}. ${kind === 'MIGRATION' ? 'Only the copied objects stay.' : 'Its changes so far stay.'}`,
+    action: 'Stop',
+    submit: () => post('jobs/cancel', {id}).then(refresh),
+  });
+
+function controls(job) {
+  const kind = KINDS[job.kind];
+  const paused = job.state === 'PAUSED';
+  const control = (label, work) => button(label, work, {'aria-label': `${label} ${job.id}`});
+  return actions(
+    (paused || job.state === 'RUNNING') && [
+      kind && control(paused ? 'Resume' : 'Pause', () => update(job, {paused: !paused})),
+      kind && job.kind !== 'SCHEDULE' && control('Limit', () => limit(job, kind.inBytes)),
+      !kind?.continuous && control('Stop', () => stop(job)),
+    ],
+    kind?.controls?.(job, job.id.split('/')[1], control),
+  );
+}
+
+const COLUMNS = [
+  {title: 'Job', cell: job => job.description},
+  {title: 'Started', cell: job => `${time(job.startedMs)} by ${job.caller}`},
+  {title: 'State', cell: state},
+  {title: 'Progress', cell: progress},
+  {title: 'Actions', unseen: true, cell: controls},
+];
+
+export function jobs(container, {prefix, after}, signal) {
+  const results = el('div');
+  const list = live(async () => {
+    const page = await get('jobs', {prefix, after}, signal);
+    return page.jobs.length
+      ? [
+          table('Jobs', COLUMNS, page.jobs),
+          page.next && el('a', {href: href('jobs', {prefix, after: page.next})}, 'Next page'),
+        ]
+      : empty('There are no jobs. Migrations, replication and restores appear here when you start them.');
+  }, signal);
+  container.replaceChildren(
+    heading(
+      'Jobs',
+      can('startMigration') && button('Migrate buckets', () => migrate(results, signal)),
+      can('addReplicationTarget') && button('Replicate a bucket', addTarget),
+    ),
+    results,
+    el('div', {class: 'card'}, list),
+  );
+}

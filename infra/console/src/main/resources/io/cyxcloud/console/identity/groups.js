@@ -1,0 +1,89 @@
+// The list of groups, and one group's members and policies.
+import {can, card, el, get, go, href, number, post, refresh} from '../page.js';
+import {actions, button, confirm, dialog, empty, field, heading, input, styleSheet, table} from '../ui.js';
+import {heldPolicies} from './policies.js';
+
+export const removeMember = (group, user) =>
+  can('removeUserFromGroup') &&
+  button(
+    'Remove',
+    async () =>
+      (await confirm({
+        title: `Remove ${user} from ${group}?`,
+        text: "The group's policies no longer apply to the user.",
+        action: 'Remove',
+        submit: () => post('groups/remove', {group, user}),
+      })) && refresh(),
+    {class: 'danger'},
+  );
+
+export async function groups(container, _parameters, signal) {
+  const {groups: rows} = await get('groups', {}, signal);
+  const create = () =>
+    dialog({
+      title: 'Create a group',
+      action: 'Create',
+      content: field('Group name', input('name', {required: true})),
+      submit: async ({name}) => {
+        await post('groups/create', {name});
+        go('group', {name});
+      },
+    });
+  container.replaceChildren(
+    heading('Groups', can('createGroup') && button('Create group', create, {class: 'primary'})),
+    el(
+      'div',
+      {class: 'card'},
+      rows.length
+        ? table(
+            'Groups',
+            [
+              {title: 'Name', cell: row => el('a', {href: href('group', {name: row.group})}, row.group)},
+              {title: 'Members', right: true, cell: row => (row.members ? number(row.members.length) : 'Hidden')},
+              {title: 'Policies', right: true, cell: row => number(row.policyCount)},
+            ],
+            rows,
+          )
+        : empty('No groups. Create one to give several users the same policies.'),
+    ),
+  );
+}
+
+export async function group(container, {name}, signal) {
+  const [{groups: rows}] = await Promise.all([get('groups', {}, signal), styleSheet('identity/identity.css')]);
+  const row = rows.find(one => one.group === name);
+  if (!row) throw new Error(`There is no group ${name}.`);
+  const add = async () =>
+    (await dialog({
+      title: 'Add a member',
+      action: 'Add',
+      content: field('User name', input('user', {required: true})),
+      submit: ({user}) => post('groups/add', {group: name, user}),
+    })) && refresh();
+  const remove = async () =>
+    (await confirm({
+      title: `Delete ${name}?`,
+      text: 'The group must have no members or policies.',
+      action: 'Delete',
+      submit: () => post('groups/delete', {name}),
+    })) && go('groups');
+  const members = row.members?.length
+    ? table(
+        'Members',
+        [
+          {title: 'User', cell: user => el('a', {href: href('user', {name: user})}, user)},
+          {title: 'Actions', unseen: true, right: true, cell: user => actions(removeMember(name, user))},
+        ],
+        row.members,
+      )
+    : empty(row.members ? 'No members yet.' : 'Listing the members needs iam:GetGroup.');
+  container.replaceChildren(
+    heading('Group ' + name, can('deleteGroup') && button('Delete group', remove, {class: 'danger'})),
+    el(
+      'div',
+      {class: 'identity-cards'},
+      card('Members', members, actions(can('addUserToGroup') && button('Add member', add))),
+      card('Policies', heldPolicies('Group', name)),
+    ),
+  );
+}

@@ -1,0 +1,123 @@
+// The page of one object or version.
+import {bytes, can, card, el, go, href, number, post, problem, time} from '../page.js';
+import {s3} from '../s3.js';
+import {button, copyable, dialog, empty, field, heading, pairs, select, styleSheet} from '../ui.js';
+import {layoutCard} from './layout.js';
+import {lockCard} from './lock.js';
+import {crumbs, directoryOf, downloadLink, visible} from './names.js';
+import {previewCard} from './preview.js';
+import {metadataCard, tagsCard} from './properties.js';
+import {remove} from './remove.js';
+import {versionsCard} from './versions.js';
+
+const LIFETIMES = [
+  ['900', '15 minutes'],
+  ['3600', '1 hour'],
+  ['86400', '1 day'],
+  ['604800', '7 days'],
+];
+const CHECKSUM_PREFIX = 'x-amz-checksum-';
+
+/** A response to HEAD has no body that could explain its status. */
+const HEAD_FAILURES = {
+  400: 'The console cannot read this object. It may be encrypted with a customer key (SSE-C), or the version id is invalid.',
+  403: 'Your policies do not allow reading this object. Ask an administrator for access.',
+  404: 'This object does not exist. If it was deleted, look for it in History.',
+  405: 'This version is a delete marker.',
+};
+
+export async function object(container, {bucket, key, version: named}, signal) {
+  if (!bucket || !key) return go('objects', {bucket});
+  const version = named || undefined;
+  const target = {bucket, key, version};
+  const [{headers: head, failure}] = await Promise.all([
+    s3('HEAD', {bucket, key, query: {versionId: version}, headers: {'x-amz-checksum-mode': 'ENABLED'}, signal}).catch(
+      cause => ({failure: cause}),
+    ),
+    styleSheet('objects/objects.css'),
+  ]);
+  const title = visible(key.slice(directoryOf(key).length).trim() || key);
+  const history = el('a', {class: 'button', href: href('history', {bucket, key})}, 'History');
+  container.classList.add('object');
+  if (failure) {
+    const reason = HEAD_FAILURES[failure.status];
+    container.replaceChildren(
+      crumbs(bucket, key),
+      heading(title, history),
+      reason ? el('div', {class: 'card'}, empty(reason)) : problem(failure),
+      versionsCard(target),
+    );
+    return;
+  }
+  const erase = async () => {
+    if ((await remove(bucket, [key])) && !signal.aborted) go('objects', {bucket, prefix: directoryOf(key)});
+  };
+  container.replaceChildren(
+    crumbs(bucket, key),
+    heading(
+      title,
+      downloadLink(target, {class: 'button primary'}),
+      button('Share', () => share(target)),
+      history,
+      version
+        ? el('a', {class: 'button', href: href('object', {bucket, key})}, 'Current version')
+        : button('Delete', erase, {class: 'danger'}),
+    ),
+    el(
+      'div',
+      {class: 'columns'},
+      el(
+        'div',
+        {},
+        previewCard(target, head, signal),
+        versionsCard(target),
+        can('getObjectLayout') && layoutCard(target, signal),
+      ),
+      el('div', {}, detailsCard(key, head), metadataCard(target, head), tagsCard(target), lockCard(target)),
+    ),
+  );
+}
+
+function detailsCard(key, head) {
+  const sizeBytes = Number(head.get('content-length'));
+  const optional = (label, name) => head.has(name) && [label, head.get(name)];
+  return card(
+    'Details',
+    pairs([
+      ['Key', el('span', {class: 'object-key'}, visible(key))],
+      ['Size', bytes(sizeBytes) + (sizeBytes < 1024 ? '' : ` (${number(sizeBytes)} bytes)`)],
+      ['Modified', time(Date.parse(head.get('last-modified')))],
+      ['Class', head.get('x-amz-storage-class') ?? 'STANDARD'],
+      optional('Version', 'x-amz-version-id'),
+      optional('ETag', 'etag'),
+      ...[...head]
+        .filter(([name]) => name.startsWith(CHECKSUM_PREFIX) && name !== CHECKSUM_PREFIX + 'type')
+        .map(([name, value]) => [name.slice(CHECKSUM_PREFIX.length).toUpperCase(), value]),
+      optional('Encryption', 'x-amz-server-side-encryption'),
+      optional('Encryption key', 'x-amz-server-side-encryption-aws-kms-key-id'),
+      optional('Expiration', 'x-amz-expiration'),
+    ]),
+  );
+}
+
+async function share({bucket, key, version}) {
+  const link = await dialog({
+    title: 'Share',
+    action: 'Create link',
+    content: field(
+      'Valid for',
+      select('seconds', LIFETIMES, '86400'),
+      'Anyone with the link can download the object without signing in.',
+    ),
+    submit: ({seconds}) => post('share-links', {bucket, key, versionId: version, seconds: Number(seconds)}),
+  });
+  if (link) {
+    await dialog({
+      title: 'Share',
+      content: [
+        copyable('Link', link.url),
+        el('p', {}, `The link expires at ${time(link.expiresMs)}, or earlier if your access ends.`),
+      ],
+    });
+  }
+}

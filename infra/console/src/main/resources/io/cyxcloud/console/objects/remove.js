@@ -1,0 +1,90 @@
+// The dialogs of a deletion: confirmation, progress, and the keys that failed.
+import {el, explain, number, plural} from '../page.js';
+import {confirm, dialog, table, toast} from '../ui.js';
+import {deleteAll} from './deletion.js';
+import {visible} from './names.js';
+
+const NAMES_MAX = 8;
+const ERRORS_MAX = 100;
+
+function ask(keys, prefixes) {
+  const names = [...prefixes, ...keys];
+  const subjects = [
+    keys.length && plural(keys.length, 'object'),
+    prefixes.length && `everything in ${prefixes.length === 1 ? '1 directory' : prefixes.length + ' directories'}`,
+  ];
+  return confirm({
+    title: `Delete ${subjects.filter(Boolean).join(' and ')}?`,
+    action: 'Delete',
+    typed: prefixes.length ? 'delete' : undefined,
+    text: [
+      el(
+        'ul',
+        {},
+        names.slice(0, NAMES_MAX).map(name => el('li', {class: 'object-key'}, visible(name))),
+        names.length > NAMES_MAX && el('li', {}, `and ${names.length - NAMES_MAX} more`),
+      ),
+      el(
+        'p',
+        {},
+        'A versioned bucket keeps the old versions. Otherwise, objects can be restored only within the history window.',
+      ),
+    ],
+  });
+}
+
+/** Asks, then deletes keys and prefixes. Returns the number of deleted objects. Closing the dialog stops the deletion. */
+export async function remove(bucket, keys, prefixes = []) {
+  if (!(await ask(keys, prefixes))) return 0;
+  const stop = new AbortController();
+  const status = el('p', {role: 'status'}, 'Deleting…');
+  const progress = el(
+    'div',
+    {},
+    el('progress', {'aria-label': 'Deletion'}),
+    el('p', {class: 'quiet-text'}, 'Close this dialog to stop.'),
+  );
+  const warn = event => event.preventDefault();
+  const errors = [];
+  let deleted = 0;
+  let failed = 0;
+  const counts = () =>
+    `Deleted ${plural(deleted, 'object')}.` + (failed ? ` ${plural(failed, 'object')} could not be deleted.` : '');
+  dialog({title: 'Delete objects', content: [status, progress]}).then(() => stop.abort());
+  window.addEventListener('beforeunload', warn);
+  const failure = await deleteAll({bucket, keys, prefixes}, stop.signal, (count, more) => {
+    deleted += count;
+    failed += more.length;
+    errors.push(...more.slice(0, ERRORS_MAX - errors.length));
+    status.textContent = counts();
+  }).then(
+    () => null,
+    cause => cause,
+  );
+  window.removeEventListener('beforeunload', warn);
+  if (stop.signal.aborted) {
+    toast(failure || failed ? new Error(`The deletion was stopped. ${counts()}`) : counts());
+  } else if (failure || failed) {
+    status.textContent = counts() + (failure ? ` The deletion stopped early. ${explain(failure)}` : '');
+    progress.replaceChildren(
+      el(
+        'div',
+        {},
+        failed > ERRORS_MAX && el('p', {}, `The first ${number(ERRORS_MAX)} errors:`),
+        failed > 0 &&
+          table(
+            'Errors',
+            [
+              {title: 'Key', cell: error => el('span', {class: 'object-key'}, visible(error.key))},
+              {title: 'Error', cell: error => error.message},
+            ],
+            errors,
+          ),
+      ),
+    );
+  } else {
+    status.closest('dialog').close();
+    toast(counts());
+  }
+  return deleted;
+}

@@ -1,0 +1,382 @@
+package io.cyxcloud.e2e.operations;
+
+import static io.cyxcloud.e2e.operations.AdminSession.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.admin.AdminService;
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.api.AdminCluster;
+import io.cyxcloud.admin.api.Caller;
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.history.HistoryApi;
+import io.cyxcloud.admin.identity.UserApi;
+import io.cyxcloud.admin.job.JobApi;
+import io.cyxcloud.admin.keys.KeyApi;
+import io.cyxcloud.admin.keys.KeyNeeds;
+import io.cyxcloud.admin.keys.KeyRewrap;
+import io.cyxcloud.admin.migration.MigrationApi;
+import io.cyxcloud.admin.replication.ReplicationApi;
+import io.cyxcloud.admin.snapshot.SnapshotApi;
+import io.cyxcloud.cli.options.AdminJobs;
+import io.cyxcloud.e2e.support.Shell;
+import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.events.job.JobProgress;
+import io.cyxcloud.events.job.JobRow;
+import io.cyxcloud.events.job.JobState;
+import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.ingest.keys.KeySet;
+import io.cyxcloud.jobs.copy.ParallelKeys;
+import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
+import io.cyxcloud.jobs.engine.JobStore;
+import io.cyxcloud.jobs.migration.Migration;
+import io.cyxcloud.jobs.replication.ReplicationProgress;
+import io.cyxcloud.jobs.snapshot.SnapshotSchedule;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.CloseableStack;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.testkit.cluster.CommandProcess;
+import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.MachineCluster;
+import io.cyxcloud.testkit.cluster.SeparateRoles;
+import io.cyxcloud.testkit.cluster.TestCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Runs one job of each kind in a cluster without a console. Their first worker is killed, the
+ * second is paused, and the third finishes them. The jobs share these faults, because each takeover
+ * waits for a lease. A server is the other store.
+ */
+@Tag("faults")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init")
+class JobsIT {
+    /** At the jobs' rates, each key takes a second. */
+    private static final List<String> KEYS =
+            IntStream.range(100, 220).mapToObj(i -> "k" + i).toList();
+
+    private static final int BYTE_RATE = 256 << 10;
+    private static final String SECRET = "a-chosen-secret";
+
+    private final CloseableStack opened = new CloseableStack();
+    private final Map<JobKind, String> ids = new EnumMap<>(JobKind.class);
+    private SeparateRoles cluster;
+    private AdminSession own;
+    private AdminSession other;
+    private AdminService service;
+    private JobStore store;
+    private CommandProcess former;
+    private String revokedRestore;
+
+    @BeforeAll
+    void killOneWorkerAndPauseTheNext(@TempDir Path directory) throws Exception {
+        cluster =
+                opened.add(
+                        SeparateRoles.start(
+                                directory.resolve("data"),
+                                SeparateRoles.Layout.ofNodes(1, 1),
+                                "log.checkpoints=true",
+                                "kafka.partitions=2"));
+        CyxConfig config =
+                cluster.configuration(PeerRole.OPERATOR)
+                        .set("console.gateway", cluster.endpoint().toString(), "test")
+                        .load();
+        AdminCluster local = opened.add(AdminCluster.local(config));
+        service = AdminService.of(local);
+        store = new JobStore(local.metadata());
+        own = opened.add(AdminSession.open(cluster, AdminService.local(config)));
+        TestCluster second =
+                opened.add(
+                        MachineCluster.start(directory.resolve("other"), 1, "kafka.partitions=1"));
+        other = opened.add(AdminSession.open(second));
+        for (JobKind kind : JobKind.values()) {
+            ids.put(kind, start(kind, bucket(kind)));
+            if (kind != JobKind.SCHEDULE) {
+                command("throttle", id(kind), kind.copiesBytes() ? "256KiB" : "1");
+            }
+        }
+
+        cluster.startProcess("worker");
+        awaitOwner("worker#");
+        for (JobKind kind : JobKind.values()) {
+            eventually(() -> assertThat(hasAdvanced(kind)).as("%s", kind).isTrue());
+        }
+        cluster.stop("worker");
+        interruptSchedule();
+
+        former = cluster.startProcess("worker-2");
+        awaitOwner("worker-2#");
+        Shell.signal("STOP", former.handle());
+        interruptSchedule();
+
+        cluster.startProcess("worker");
+        ids.values().forEach(id -> command("throttle", id, "0"));
+        eventually(() -> assertThat(List.of(JobKind.values())).allSatisfy(this::assertComplete));
+        for (JobKind kind : JobKind.values()) {
+            destination(kind).delete(bucket(kind), KEYS.getLast());
+        }
+        Shell.signal("CONT", former.handle());
+    }
+
+    @AfterAll
+    void close() {
+        opened.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void finishesAndItsFormerOwnerCannotWrite(JobKind kind) throws Exception {
+        former.await(() -> former.output().contains("the job " + id(kind)));
+        assertComplete(kind);
+        assertThat(job(kind).lease().epoch()).isGreaterThanOrEqualTo(3);
+        assertThat(job(kind).lease().owner()).doesNotContain("worker-2");
+        assertThatThrownBy(() -> destination(kind).get(bucket(kind), KEYS.getLast()))
+                .hasMessageContaining("NoSuchKey");
+        switch (kind) {
+            case SCHEDULE ->
+                    assertThat(
+                                    own.admin()
+                                            .call(
+                                                    SnapshotApi.LIST,
+                                                    new SnapshotApi.SnapshotsRequest(
+                                                            bucket(kind), true))
+                                            .entries())
+                            .hasSize(1);
+            case REWRAP -> {
+                KeyNeeds needs =
+                        AdminJobs.run(
+                                        own.admin(),
+                                        KeyApi.USES,
+                                        new None(),
+                                        KeyApi.Uses.class,
+                                        _ -> {})
+                                .uses()
+                                .getFirst()
+                                .needs();
+                assertThat(needs.secretCount()).isZero();
+                assertThat(
+                                JobStore.cursor(job(kind), KeyRewrap.Position.class)
+                                        .orElseThrow()
+                                        .failureCount())
+                        .isZero();
+                BucketId bucket = store.metadata().bucket(bucket(kind)).orElseThrow().bucket();
+                List<String> retired =
+                        Json.parse(job(kind).spec().parameters(), KeyRewrap.Plan.class).versions();
+                for (String key : KEYS.subList(0, KEYS.size() - 1)) {
+                    assertThat(
+                                    store.metadata()
+                                            .object(bucket, key)
+                                            .orElseThrow()
+                                            .version()
+                                            .body()
+                                            .dataKeys())
+                            .isNotEmpty()
+                            .noneMatch(one -> retired.contains(one.kekId()));
+                }
+            }
+            case MIGRATION, REPLICATION, RESTORE ->
+                    assertThat(destination(kind).versions(bucket(kind)))
+                            .extracting(ListedKeyVersion::key)
+                            .filteredOn(key -> !key.equals(KEYS.getLast()))
+                            .isEqualTo(KEYS.subList(0, KEYS.size() - 1));
+        }
+        if (kind != JobKind.SCHEDULE) {
+            ParallelKeys.forEach(
+                    KEYS.subList(0, KEYS.size() - 1),
+                    key ->
+                            assertThat(
+                                            destination(kind)
+                                                    .get(bucket(kind), key)
+                                                    .equals(content(kind, key)))
+                                    .as(key)
+                                    .isTrue());
+        }
+    }
+
+    @Test
+    void aRestoreEndsWithItsCallersKey() {
+        assertThat(command("list", revokedRestore)).contains("failed", "key is no longer valid");
+    }
+
+    @Test
+    void aUserSeesAndControlsOnlyItsOwnJobs() throws Exception {
+        Caller user = user(SECRET);
+        assertThat(service.call(user, JobApi.LIST, () -> new JobApi.JobsRequest(null, null)).jobs())
+                .extracting(JobApi.Job::id)
+                .containsExactlyInAnyOrder(id(JobKind.RESTORE), revokedRestore);
+        String id = id(JobKind.REPLICATION);
+        assertThatThrownBy(() ->
+                        service.call(
+                                user, JobApi.UPDATE, () -> new JobApi.JobUpdate(id, true, null)))
+                .hasMessageContaining("no job");
+        assertThat(store.list("").toList().toString())
+                .doesNotContain(SECRET, other.store().secret());
+        assertThat(command("pause", id)).contains("paused");
+        assertThat(command("resume", id)).doesNotContain("paused");
+    }
+
+    /** Prepares a job's bucket, starts it, and returns its id. */
+    private String start(JobKind kind, String bucket) throws Exception {
+        own.put(bucket, "", "");
+        if (kind.copiesBytes()) {
+            other.put(bucket, "", "");
+            own.setVersioning(bucket, "Enabled");
+            other.setVersioning(bucket, "Enabled");
+        }
+        if (kind != JobKind.SCHEDULE) {
+            ParallelKeys.forEach(
+                    KEYS,
+                    key ->
+                            (kind == JobKind.MIGRATION ? other : own)
+                                    .put(bucket, key, content(kind, key)));
+        }
+        AdminClient admin = own.admin();
+        return switch (kind) {
+            case MIGRATION ->
+                    admin.call(
+                                    MigrationApi.START,
+                                    new MigrationApi.StartRequest(
+                                            other.store(), bucket, false, 0, false, null))
+                            .id();
+            case REPLICATION ->
+                    admin.call(
+                                    ReplicationApi.ADD,
+                                    new ReplicationApi.AddTarget(
+                                            bucket, other.store(), bucket, false))
+                            .id();
+            case SCHEDULE -> {
+                admin.call(
+                        SnapshotApi.SCHEDULE,
+                        new SnapshotApi.ScheduleRequest(
+                                bucket, new SnapshotSchedule(50_000_000, 2, 0)));
+                yield kind.id(bucket);
+            }
+            case RESTORE -> startRestore(bucket);
+            case REWRAP -> {
+                Commands.output("log", "checkpoint", cluster.option());
+                admin.call(KeyApi.ROTATE, new KeyApi.Rotation(KeySet.MASTER, 0, true));
+                yield admin.call(KeyApi.REWRAP, new None()).id();
+            }
+        };
+    }
+
+    /** Restores as a user, and again with a key that has since been replaced. */
+    private String startRestore(String bucket) throws Exception {
+        var request =
+                new HistoryApi.RestoreRequest(
+                        bucket, null, null, "" + System.currentTimeMillis(), 0, false, true);
+        own.admin().call(UserApi.CREATE, new UserApi.NewUser("user", null));
+        own.admin().call(UserApi.CREATE_KEY, new UserApi.NewKey("user", "user", SECRET));
+        String policy =
+                "{'Statement':[{'Effect':'Allow','Principal':'*','Action':['s3:*','cyx:GetObjectAsOf','cyx:ListBucketAsOf'],'Resource':['ARN','ARN/*']}]}";
+        own.set(
+                bucket,
+                "",
+                "policy",
+                policy.replace("ARN", "arn:aws:s3:::" + bucket).replace('\'', '"'));
+        ParallelKeys.forEach(KEYS, key -> own.delete(bucket, key));
+        revokedRestore =
+                service.call(user("an-earlier-secret"), HistoryApi.RESTORE, () -> request).id();
+        return service.call(user(SECRET), HistoryApi.RESTORE, () -> request).id();
+    }
+
+    /** A schedule's step is too short to hit, so this undoes the save that follows it. */
+    private void interruptSchedule() {
+        store.update(id(JobKind.SCHEDULE), job -> job.withProgress(JobProgress.startingAt("")));
+    }
+
+    private void awaitOwner(String worker) {
+        eventually(() ->
+                assertThat(Stream.of(JobKind.values()).map(this::job))
+                        .allMatch(job ->
+                                job.lease().owner().startsWith(worker)
+                                        && !job.progress().cursor().isEmpty()
+                                        && job.progress().problem().isEmpty()));
+    }
+
+    private void assertComplete(JobKind kind) {
+        JobRow job = job(kind);
+        assertThat(job)
+                .matches(_ ->
+                        switch (kind) {
+                            case MIGRATION -> new Migration(job).hasCopiedAll();
+                            case REPLICATION ->
+                                    ReplicationProgress.read(store.metadata(), job)
+                                                    .recoveryPointMs()
+                                            > job.spec().startedMs();
+                            case SCHEDULE -> job.progress().count() == 1;
+                            case RESTORE ->
+                                    job.state() == JobState.FINISHED
+                                            && job.progress().summary().endsWith(" 0 skipped");
+                            case REWRAP -> job.state() == JobState.FINISHED;
+                        });
+    }
+
+    private static Caller user(String secret) {
+        Caller operator = Caller.operator();
+        return new Caller(
+                Credential.user("user", secret, "user", "user", "user"),
+                Caller.Origin.ACCESS_KEY,
+                operator.peer(),
+                operator.head(),
+                "id",
+                operator.nowMs(),
+                UnaryOperator.identity());
+    }
+
+    private String command(String... arguments) {
+        return Commands.output(
+                Stream.of(List.of("job"), List.of(arguments), List.of(cluster.option()))
+                        .flatMap(List::stream)
+                        .toArray(String[]::new));
+    }
+
+    private AdminSession destination(JobKind kind) {
+        return kind == JobKind.REPLICATION ? other : own;
+    }
+
+    private static String content(JobKind kind, String key) {
+        return key.repeat(
+                kind.copiesBytes() && !key.equals(KEYS.getFirst()) ? BYTE_RATE / key.length() : 1);
+    }
+
+    private static String bucket(JobKind kind) {
+        return "jobs-" + kind.name().toLowerCase(Locale.ROOT);
+    }
+
+    private String id(JobKind kind) {
+        return Objects.requireNonNull(ids.get(kind));
+    }
+
+    private JobRow job(JobKind kind) {
+        return store.metadata().job(id(kind)).orElseThrow();
+    }
+
+    private boolean hasAdvanced(JobKind kind) throws IOException {
+        JobProgress progress = job(kind).progress();
+        return switch (kind) {
+            case MIGRATION, REPLICATION -> !destination(kind).versions(bucket(kind)).isEmpty();
+            case SCHEDULE, RESTORE -> progress.count() > 0;
+            case REWRAP -> progress.summary().matches(".* [1-9] secrets.*");
+        };
+    }
+}

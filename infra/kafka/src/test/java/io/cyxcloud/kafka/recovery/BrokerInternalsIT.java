@@ -1,0 +1,177 @@
+package io.cyxcloud.kafka.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.kafka.broker.BrokerDirectory;
+import io.cyxcloud.kafka.broker.CommitMarks;
+import io.cyxcloud.kafka.broker.ReplicaServer;
+import io.cyxcloud.kafka.broker.ReplicaSetting;
+import io.cyxcloud.kafka.broker.ReplicaSetting.Address;
+import io.cyxcloud.runtime.access.ClusterTls;
+import io.cyxcloud.testkit.TestAuthority;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs one real replica, to check the hooks in Kafka's broker and the formats of its files. */
+class BrokerInternalsIT implements ReplicaServer.Owner {
+    private static final String TOPIC = "records";
+
+    private final List<String> failures = new CopyOnWriteArrayList<>();
+
+    @Test
+    @Timeout(180)
+    void theHooksAreCalledAndKafkasFilesAreUnderstood(@TempDir Path directory) throws Exception {
+        Path root = directory.resolve("log");
+        TlsFiles tls = new TestAuthority(directory).issue("broker", "b1");
+        List<Address> ports = freePorts();
+        BrokerDirectory broker = new BrokerDirectory(root);
+        broker.formatFirstVoter(1, ports.get(1));
+        var setting =
+                new ReplicaSetting(
+                        "d1",
+                        root,
+                        "127.0.0.1",
+                        ports.get(0),
+                        ports.get(1),
+                        ports.get(2),
+                        List.of(ports.get(1).toString()),
+                        tls);
+        Map<String, Object> client = new HashMap<>(ClusterTls.clientProperties(Map.of(), tls));
+        client.put("bootstrap.servers", ports.get(0).toString());
+        try (var thread =
+                Executors.newSingleThreadExecutor(
+                        Thread.ofPlatform().group(new ThreadGroup("replica")).factory())) {
+            thread.submit(
+                            () -> {
+                                run(setting, client);
+                                return true;
+                            })
+                    .get();
+        }
+
+        ReplicaFiles files = new ReplicaFiles(root);
+        var partitions = ReplicaFiles.partitions(files.metadata().image(), 1).keySet();
+        LogPartition own =
+                partitions.stream()
+                        .filter(one -> one.topic().equals(TOPIC))
+                        .findFirst()
+                        .orElseThrow();
+        assertThat(failures).isEmpty();
+        assertThat(broker.isStoppedCleanly()).isTrue();
+        assertThat(broker.nodeId()).hasValue(1);
+        assertThat(files.controller().election()).isPresent();
+        assertThat(root.resolve("bootstrap.checkpoint")).exists();
+        assertThat(files.findDamage(partitions, _ -> true)).isEmpty();
+        for (String suffix : SegmentIndexes.SUFFIXES) {
+            assertThat(PartitionScan.file(files.directory(own), 0, suffix)).isNotEmptyFile();
+        }
+        assertThat(files.directory(own).resolve(ReplicaFiles.TOPIC_ID))
+                .hasContent(ReplicaFiles.topicIdText(own));
+        assertThat(CheckpointTable.read(files.directory(own).resolve(PartitionScan.EPOCHS)))
+                .containsKey("0");
+        for (String table :
+                List.of(ReplicaFiles.STARTS, ReplicaFiles.SYNCED, ReplicaFiles.COMMITTED)) {
+            assertThat(CheckpointTable.read(root.resolve(table)).get(ReplicaFiles.row(own)))
+                    .as(table)
+                    .isPositive();
+        }
+        assertThat(CommitMarks.read(root).offsets().get(own.markKey())).isGreaterThanOrEqualTo(3);
+        List<Long> committed = new ArrayList<>();
+        new PartitionRemains(List.of(root), new TopicPartition(TOPIC, 0))
+                .read(0, batch -> committed.add(batch.baseOffset()));
+        assertThat(committed).doesNotContain(0L, 1L);
+    }
+
+    private void run(ReplicaSetting setting, Map<String, Object> client) throws Exception {
+        ReplicaServer server = ReplicaServer.open(setting, this);
+        try {
+            server.start();
+            assertThat(setting.directory().resolve("journal")).exists();
+            try (Admin admin = Admin.create(client)) {
+                // Kafka itself would reject three replicas on one broker.
+                admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3))).all().get();
+                abortAndAppend(client);
+                admin.deleteRecords(
+                                Map.of(
+                                        new TopicPartition(TOPIC, 0),
+                                        RecordsToDelete.beforeOffset(1)))
+                        .all()
+                        .get();
+            }
+            assertThat(server.syncMark()).as("syncs of the journal").isPositive();
+            assertThat(server.endOffset(new TopicPartition(TOPIC, 0), 0)).isPresent();
+            assertThat(server.confirms(new TopicPartition(TOPIC, 0), 0)).isTrue();
+            assertThat(server.confirms(new TopicPartition(TOPIC, 0), -1))
+                    .as("an earlier epoch")
+                    .isFalse();
+            assertThat(server.confirms(new TopicPartition(TOPIC, 1), 0)).as("no replica").isFalse();
+        } finally {
+            server.stopBroker();
+            server.stopController();
+        }
+    }
+
+    /** Fills all three indexes: an aborted record, its marker, and a committed record. */
+    private static void abortAndAppend(Map<String, Object> client) throws Exception {
+        Map<String, Object> settings = new HashMap<>(client);
+        settings.put("transactional.id", "test");
+        try (var producer =
+                new KafkaProducer<>(
+                        settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            producer.initTransactions();
+            for (Runnable end :
+                    List.<Runnable>of(producer::abortTransaction, producer::commitTransaction)) {
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>(TOPIC, new byte[8_192])).get();
+                end.run();
+            }
+        }
+    }
+
+    private static List<Address> freePorts() throws IOException {
+        try (var a = new ServerSocket(0);
+                var b = new ServerSocket(0);
+                var c = new ServerSocket(0)) {
+            return Stream.of(a, b, c)
+                    .map(one -> new Address("127.0.0.1", one.getLocalPort()))
+                    .toList();
+        }
+    }
+
+    @Override
+    public void changed() {}
+
+    @Override
+    public void failed(String reason) {
+        failures.add(reason);
+    }
+
+    @Override
+    public List<Integer> assignment(List<Integer> voters, int partition) {
+        return voters;
+    }
+
+    @Override
+    public int minInSync(List<Integer> voters) {
+        return 1;
+    }
+}

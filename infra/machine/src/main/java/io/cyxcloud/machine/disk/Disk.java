@@ -1,0 +1,83 @@
+package io.cyxcloud.machine.disk;
+
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.machine.core.DiskName;
+import io.cyxcloud.runtime.pki.SecretsDirectory;
+import io.cyxcloud.shardstore.reconcile.DamageCheck;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * A formatted disk at its current path. The roles' directories include the disk's name, so that a
+ * role which is still stopping cannot write into those of a replacement at the same path.
+ *
+ * @param root absolute
+ */
+public record Disk(Path root, DiskLabel label) {
+    static final String SHARED = "cluster";
+    static final String SHARDS = "shards";
+    static final String LOG = "log";
+    static final String STATE = "state";
+
+    /** Returns the disk in a directory, for offline tools; empty if it has no intact label. */
+    public static Optional<Disk> in(Path directory) {
+        try {
+            return Optional.of(new Disk(directory.toAbsolutePath(), DiskLabel.read(directory)));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    public int number() {
+        return label.number();
+    }
+
+    public UUID id() {
+        return label.id();
+    }
+
+    public DiskName name() {
+        return label.name();
+    }
+
+    /** Returns the directory with this disk's copy of the shared files, mode 700. */
+    public Path shared() {
+        return root.resolve(SHARED);
+    }
+
+    public Path keyFile() {
+        return new SecretsDirectory(shared()).keyFile();
+    }
+
+    public Path rosterFile() {
+        return shared().resolve(RosterFile.NAME);
+    }
+
+    /** Returns the storage node's data directory. */
+    public Path shards() {
+        return root.resolve(SHARDS).resolve(name().toString());
+    }
+
+    /** Makes the disk's node check all of its shards, now or when it starts. */
+    void markSuspect() throws IOException {
+        DurableFiles.replace(
+                DurableFiles.createDirectories(shards()).resolve(DamageCheck.MARKER), "");
+    }
+
+    /** Returns the log replica's directory, which exists only on disks that have one. */
+    public Path log() {
+        return root.resolve(LOG).resolve(name().toString());
+    }
+
+    /** Returns the parent of the state stores, which one disk of each machine holds. */
+    public Path state() {
+        return root.resolve(STATE).resolve(name().toString());
+    }
+
+    @Override
+    public String toString() {
+        return name() + " (" + root + ")";
+    }
+}

@@ -1,0 +1,185 @@
+package io.cyxcloud.machine.disk;
+
+import com.sun.security.auth.module.UnixSystem;
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.pki.SecretsDirectory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * A machine's private directory outside its disks. Roles read certificates and keys from it, so
+ * that a failed disk does not take them away, and local commands find the server through it.
+ * Everything in it can be recreated from any disk. Thread-safe.
+ *
+ * <pre>
+ * BASE/MACHINE_ID/server.json   {@link ServerInfo}, while the server runs
+ *                 status.sock   serves {@code cyxcloud status}
+ *                 roster.json
+ *                 cluster/      pki/, keys/master.key, credentials
+ * </pre>
+ */
+public record RunDirectory(Path root) {
+    /** Mode 700. */
+    public static final FileAttribute<Set<PosixFilePermission>> PRIVATE =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+
+    /** Where the systemd unit's server runs. */
+    private static final Path SYSTEM_BASE = Path.of("/run/cyxcloud");
+
+    private static final int WRITABLE_BY_OTHERS = 0b000_010_010;
+
+    /**
+     * Creates or opens a machine's run directory.
+     *
+     * @throws OperatorException if another user could replace its files
+     */
+    public static RunDirectory create(Map<String, String> environment, UUID machineId)
+            throws IOException {
+        Path base = bases(environment).getFirst();
+        Files.createDirectories(base, PRIVATE);
+        if (!isOwn(base)) {
+            throw new OperatorException(
+                    ("%s would hold the cluster's keys, but is a link, belongs to another user or is"
+                                    + " writable by others. Remove it, or set RUNTIME_DIRECTORY to a"
+                                    + " private directory")
+                            .formatted(base));
+        }
+        RunDirectory run = new RunDirectory(base.resolve(machineId.toString()));
+        Files.createDirectories(run.shared(), PRIVATE);
+        return run;
+    }
+
+    /** Returns the run directories that this user can read, including those of stopped servers. */
+    public static List<RunDirectory> all(Map<String, String> environment) {
+        List<RunDirectory> found = new ArrayList<>();
+        for (Path base :
+                Stream.concat(bases(environment).stream(), Stream.of(SYSTEM_BASE))
+                        .distinct()
+                        .toList()) {
+            // Any user can create a directory in the temporary directory, but not in /run.
+            if (!base.equals(SYSTEM_BASE) && !isOwn(base)) {
+                continue;
+            }
+            try (Stream<Path> entries = Files.list(base)) {
+                entries.sorted()
+                        .map(RunDirectory::new)
+                        .filter(run -> Files.isReadable(run.rosterFile()))
+                        .forEach(found::add);
+            } catch (IOException | UncheckedIOException _) {
+                // Absent, or another user's.
+            }
+        }
+        return found;
+    }
+
+    /** Returns the run directories of the servers that run on this machine. */
+    public static List<RunDirectory> running(Map<String, String> environment) {
+        return all(environment).stream()
+                .filter(run -> run.serverInfo().filter(ServerInfo::runs).isPresent())
+                .toList();
+    }
+
+    /** Returns the directory of the shared files, laid out like {@link Disk#shared}. */
+    public Path shared() {
+        return root.resolve(Disk.SHARED);
+    }
+
+    public SecretsDirectory secrets() {
+        return new SecretsDirectory(shared());
+    }
+
+    public Path pki() {
+        return secrets().pki();
+    }
+
+    public Path keyFile() {
+        return secrets().keyFile();
+    }
+
+    public Path credentials() {
+        return secrets().credentials();
+    }
+
+    public Path rosterFile() {
+        return root.resolve(RosterFile.NAME);
+    }
+
+    public Path serverFile() {
+        return root.resolve("server.json");
+    }
+
+    public Path statusSocket() {
+        return root.resolve("status.sock");
+    }
+
+    /** Returns the server that last announced itself here. It may have been killed since. */
+    public Optional<ServerInfo> serverInfo() {
+        try {
+            return Optional.of(CheckedJson.read(serverFile(), ServerInfo::fromJson));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Makes a server visible to local commands. */
+    public void announce(ServerInfo server) throws IOException {
+        DurableFiles.replace(serverFile(), CheckedJson.encode(server));
+    }
+
+    /** Returns the possible parents of run directories, the preferred one first. */
+    private static List<Path> bases(Map<String, String> environment) {
+        List<Path> bases = new ArrayList<>();
+        // systemd separates several directories with colons
+        String service = environment.getOrDefault("RUNTIME_DIRECTORY", "").split(":", -1)[0];
+        if (!service.isEmpty()) {
+            bases.add(Path.of(service).toAbsolutePath());
+        }
+        // su and sudo can pass on the variable of another user
+        String session = environment.getOrDefault("XDG_RUNTIME_DIR", "");
+        if (!session.isEmpty() && isOwn(Path.of(session))) {
+            bases.add(Path.of(session, "cyxcloud"));
+        }
+        bases.add(Path.of(System.getProperty("java.io.tmpdir"), "cyxcloud-" + userId()));
+        return bases;
+    }
+
+    private static boolean isOwn(Path directory) {
+        try {
+            Map<String, Object> unix =
+                    Files.readAttributes(
+                            directory, "unix:uid,mode,isDirectory", LinkOption.NOFOLLOW_LINKS);
+            return unix.get("isDirectory") instanceof Boolean isDirectory
+                    && isDirectory
+                    && unix.get("uid") instanceof Integer owner
+                    && Integer.toUnsignedLong(owner) == userId()
+                    && unix.get("mode") instanceof Integer mode
+                    && (mode & WRITABLE_BY_OTHERS) == 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static long userId() {
+        try {
+            // UnixSystem reports 0 for a user without a passwd entry, as in many containers.
+            return Integer.toUnsignedLong(
+                    (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
+        } catch (IOException e) {
+            return new UnixSystem().getUid();
+        }
+    }
+}

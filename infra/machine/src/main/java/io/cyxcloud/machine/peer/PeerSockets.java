@@ -1,0 +1,199 @@
+package io.cyxcloud.machine.peer;
+
+import io.cyxcloud.events.tls.TlsSnapshot;
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.shardstore.protocol.ShardException;
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509KeyManager;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * TLS 1.3 for the peer API. Both ends need an unrevoked operator certificate from the cluster's CA;
+ * a machine's is named after it. A joining machine has none, and recognizes the CA by its
+ * fingerprint. Each connection has its own context, so no session is resumed. Thread-safe.
+ */
+final class PeerSockets {
+    private static final Pattern MACHINE = Pattern.compile("m([1-9]\\d{0,5})");
+    private static final String VERSION = "TLSv1.3";
+
+    /** The peer's certificate is from another CA. */
+    static final class ForeignClusterException extends CertificateException {
+        private static final long serialVersionUID = 1L;
+
+        ForeignClusterException() {
+            super("the peer belongs to another cluster");
+        }
+    }
+
+    private final @Nullable TlsFiles files;
+    private final String fingerprint;
+    private @Nullable TlsSnapshot loaded;
+
+    private PeerSockets(@Nullable TlsFiles files, String fingerprint) {
+        this.files = files;
+        this.fingerprint = fingerprint;
+    }
+
+    /** Uses a certificate. Its files are read at the first connection and after each change. */
+    static PeerSockets of(TlsFiles files) {
+        return new PeerSockets(files, "");
+    }
+
+    /** Connects without a certificate, to servers whose CA has this SHA-256. */
+    static PeerSockets pinned(String fingerprint) {
+        return new PeerSockets(null, fingerprint);
+    }
+
+    static PeerIdentity identityOf(int machine) {
+        return new PeerIdentity(PeerRole.OPERATOR, "m" + machine);
+    }
+
+    /** Returns the number of the machine with this identity, or 0 if it is a person's. */
+    static int machineOf(PeerIdentity identity) {
+        Matcher name = MACHINE.matcher(identity.name());
+        return name.matches() ? Integer.parseInt(name.group(1)) : 0;
+    }
+
+    /** Returns the other end's identity, or empty if it has sent no certificate. */
+    static Optional<PeerIdentity> peerOf(SSLSocket socket) {
+        try {
+            return Optional.of(
+                    PeerIdentity.of(
+                            (X509Certificate) socket.getSession().getPeerCertificates()[0]));
+        } catch (SSLPeerUnverifiedException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Completes the handshake on a connected socket, which the caller must close. */
+    SSLSocket secure(Socket socket, boolean isClient) throws IOException {
+        TlsSnapshot own = snapshot();
+        try {
+            SSLContext context = SSLContext.getInstance(VERSION);
+            context.init(
+                    own == null ? new KeyManager[0] : new KeyManager[] {new OwnKey(own)},
+                    new TrustManager[] {new Trust(own, fingerprint)},
+                    null);
+            SSLSocket tls =
+                    (SSLSocket)
+                            context.getSocketFactory()
+                                    .createSocket(
+                                            socket,
+                                            OwnAddress.text(socket.getInetAddress()),
+                                            socket.getPort(),
+                                            true);
+            tls.setUseClientMode(isClient);
+            tls.setWantClientAuth(true);
+            tls.setEnabledProtocols(new String[] {VERSION});
+            tls.startHandshake();
+            return tls;
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot set up TLS", e);
+        }
+    }
+
+    private synchronized @Nullable TlsSnapshot snapshot() throws IOException {
+        if (files != null && (loaded == null || !loaded.isCurrent())) {
+            try {
+                loaded = TlsSnapshot.read(files);
+            } catch (IOException e) {
+                if (loaded == null) { // otherwise a renewal is in progress
+                    throw e;
+                }
+            }
+        }
+        return loaded;
+    }
+
+    /** The CA signs every certificate directly, so a chain needs no path building. */
+    private record Trust(@Nullable TlsSnapshot own, String fingerprint)
+            implements X509TrustManager {
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type)
+                throws CertificateException {
+            checkServerTrusted(chain, type);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type)
+                throws CertificateException {
+            X509Certificate authority = own == null ? chain[chain.length - 1] : own.authority();
+            if (own == null && !JoinToken.fingerprint(authority).equals(fingerprint)) {
+                throw new ForeignClusterException();
+            }
+            try {
+                chain[0].verify(authority.getPublicKey());
+            } catch (GeneralSecurityException e) {
+                throw (CertificateException) new ForeignClusterException().initCause(e);
+            }
+            chain[0].checkValidity();
+            try {
+                PeerIdentity peer = PeerIdentity.of(chain[0]);
+                // A removed machine may connect, to learn of its removal. PeerServer refuses it.
+                if (peer.role() != PeerRole.OPERATOR
+                        || (own != null && own.isOnRevocationList(chain[0]))) {
+                    throw new CertificateException(peer + " is revoked or not an operator");
+                }
+            } catch (ShardException e) {
+                throw new CertificateException(e.getMessage(), e);
+            }
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
+    }
+
+    /** Presents the CA certificate too, because a joining machine has only its fingerprint. */
+    private record OwnKey(TlsSnapshot own) implements X509KeyManager {
+        private static final String ALIAS = "own";
+
+        @Override
+        public String[] getClientAliases(String type, Principal[] issuers) {
+            return new String[] {ALIAS};
+        }
+
+        @Override
+        public String[] getServerAliases(String type, Principal[] issuers) {
+            return new String[] {ALIAS};
+        }
+
+        @Override
+        public String chooseClientAlias(String[] types, Principal[] issuers, Socket socket) {
+            return ALIAS;
+        }
+
+        @Override
+        public String chooseServerAlias(String type, Principal[] issuers, Socket socket) {
+            return ALIAS;
+        }
+
+        @Override
+        public X509Certificate[] getCertificateChain(String alias) {
+            return new X509Certificate[] {own.certificate(), own.authority()};
+        }
+
+        @Override
+        public PrivateKey getPrivateKey(String alias) {
+            return own.key();
+        }
+    }
+}

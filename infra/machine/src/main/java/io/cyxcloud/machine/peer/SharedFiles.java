@@ -1,0 +1,282 @@
+package io.cyxcloud.machine.peer;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.machine.disk.CheckedJson;
+import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.machine.disk.DiskSet;
+import io.cyxcloud.machine.disk.RunDirectory;
+import io.cyxcloud.machine.peer.core.Ballot;
+import io.cyxcloud.machine.peer.core.Ledger;
+import io.cyxcloud.machine.peer.core.Revision;
+import io.cyxcloud.machine.peer.core.SharedState;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.runtime.process.DirectoryTree;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This machine's copies of the CA, the key file and the root credentials. Each disk and the run
+ * directory have the checksummed {@link Ledger}, and the plain files of its committed state. The
+ * plain files are derived: roles read those in the run directory, and offline tools those on a
+ * disk. A change reaches the disks before the run directory. Blocking and thread-safe.
+ */
+public final class SharedFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(SharedFiles.class);
+    private static final String LEDGER = "keys/shared.json";
+
+    private final RunDirectory run;
+    private final DiskSet disks;
+    private final LocalCertificates certificates;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final Set<Disk> keyless = ConcurrentHashMap.newKeySet();
+    private volatile Ledger ledger;
+
+    private SharedFiles(RunDirectory run, DiskSet disks, Ledger ledger) {
+        this.run = run;
+        this.disks = disks;
+        this.ledger = ledger;
+        this.certificates = new LocalCertificates(run.pki(), Clock.systemUTC());
+    }
+
+    /**
+     * Creates the files of a new cluster, in the run directory only.
+     *
+     * @param passphrase the file with which to lock the key file; the empty path for none
+     */
+    public static SharedFiles create(
+            RunDirectory run, DiskSet disks, RootCredentials root, Path passphrase)
+            throws IOException {
+        clear(run);
+        var _ = run.secrets().createMissing(() -> root);
+        run.secrets().createKeyFile(passphrase);
+        Revision first = new Revision(Ballot.FIRST, SharedState.of(read(run.shared())));
+        return start(run, disks, Ledger.of(first));
+    }
+
+    /** Stores the files that a joining machine has received, in the run directory only. */
+    static SharedFiles received(RunDirectory run, DiskSet disks, Revision committed)
+            throws IOException {
+        clear(run);
+        return start(run, disks, Ledger.of(committed));
+    }
+
+    /**
+     * Reads the newest state from the disks, and rewrites copies that are older or damaged.
+     *
+     * @throws OperatorException if no copy is intact
+     */
+    public static SharedFiles open(RunDirectory run, DiskSet disks) throws IOException {
+        List<Ledger> copies = new CopyOnWriteArrayList<>();
+        disks.writeToAll(disk -> readLedger(disk.shared()).ifPresent(copies::add));
+        if (Files.exists(run.shared().resolve(LEDGER))) {
+            readLedger(run.shared()).ifPresent(copies::add);
+        }
+        Ledger newest =
+                copies.stream()
+                        .reduce(Ledger::merge)
+                        .orElseThrow(() ->
+                                new OperatorException(
+                                        "no disk has an intact cluster/%s, which holds the cluster's keys. Copy it from another machine of the cluster, or from a backup"
+                                                .formatted(LEDGER)));
+        disks.writeToAll(disk -> write(disk.shared(), newest));
+        return start(run, disks, newest);
+    }
+
+    private static SharedFiles start(RunDirectory run, DiskSet disks, Ledger ledger)
+            throws IOException {
+        SharedFiles files = new SharedFiles(run, disks, ledger);
+        files.restoreRunDirectory();
+        disks.listen(
+                new DiskSet.Listener() {
+                    @Override
+                    public void added(Disk disk) {
+                        // It may have missed a change since it was given its copy.
+                        Thread.startVirtualThread(files::refreshDisks);
+                    }
+
+                    @Override
+                    public void failed(Disk disk, String reason) {}
+                });
+        return files;
+    }
+
+    /** Returns an intact copy of the newest key file on stopped disks. Changes nothing. */
+    public static Optional<Path> newestKeyFile(List<Disk> disks) {
+        return disks.stream()
+                .flatMap(disk -> readLedger(disk.shared()).stream())
+                .reduce(Ledger::merge)
+                .map(newest -> newest.committed().state().files().get(SharedState.KEY_FILE))
+                .flatMap(text ->
+                        disks.stream()
+                                .map(Disk::keyFile)
+                                .filter(file -> has(file, text))
+                                .findFirst());
+    }
+
+    /** Returns whether a file is one of the plain files, which only a server may change. */
+    public static boolean isCopy(Path file) {
+        return Files.exists(file.toAbsolutePath().resolveSibling("..").resolve(LEDGER));
+    }
+
+    /** Creates or updates the copy in the shared directory of a disk that is not in service. */
+    public void copyTo(Path directory) throws IOException {
+        write(directory, ledger);
+    }
+
+    /**
+     * Returns the files of a certificate for a role on this machine. They stay at this path, and
+     * are renewed before they expire.
+     */
+    public TlsFiles certificate(PeerIdentity identity) throws IOException {
+        return certificates.of(identity);
+    }
+
+    /** Recreates whatever is missing from the run directory, and renews certificates when due. */
+    public synchronized void restoreRunDirectory() throws IOException {
+        write(run.shared(), ledger);
+        certificates.renew();
+    }
+
+    /** Deletes a disk's copy durably, and writes no other to it. Its roster stays. */
+    public synchronized void deleteKeys(Disk disk) throws IOException {
+        keyless.add(disk);
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(disk.shared())) {
+            for (Path entry : entries) {
+                if (!entry.equals(disk.rosterFile())) {
+                    DirectoryTree.delete(entry);
+                }
+            }
+        }
+        DurableFiles.sync(disk.shared());
+    }
+
+    LocalCertificates certificates() {
+        return certificates;
+    }
+
+    Ledger ledger() {
+        return ledger;
+    }
+
+    /** Calls a listener after each change. It must not block. */
+    void listen(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    /** Applies a change atomically, and returns the new ledger once it is on every working disk. */
+    Ledger update(UnaryOperator<Ledger> change) throws IOException {
+        Ledger next;
+        synchronized (this) {
+            next = change.apply(ledger);
+            if (next.equals(ledger)) {
+                return next;
+            }
+            disks.writeToAll(disk -> store(disk, next));
+            write(run.shared(), next);
+            ledger = next;
+        }
+        listeners.forEach(Runnable::run);
+        return next;
+    }
+
+    /** Reads the plain files in a directory, by relative path. */
+    static Map<String, String> read(Path directory) throws IOException {
+        Map<String, String> files = new TreeMap<>();
+        for (String name : SharedState.FILES) {
+            if (Files.exists(directory.resolve(name))) {
+                files.put(name, Files.readString(directory.resolve(name)));
+            }
+        }
+        return files;
+    }
+
+    /** Writes those plain files that the directory lacks or has in another version. */
+    static void write(Path directory, Map<String, String> files) throws IOException {
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            writeIfDifferent(directory.resolve(file.getKey()), file.getValue());
+        }
+    }
+
+    /** Rewrites the copies on the disks that are stale or damaged. */
+    synchronized void refreshDisks() {
+        Ledger current = ledger;
+        try {
+            disks.writeToAll(disk -> store(disk, current));
+        } catch (IOException e) {
+            LOG.warn("failed to copy the shared files to the disks: {}", e.toString());
+        }
+    }
+
+    private void store(Disk disk, Ledger next) throws IOException {
+        if (!keyless.contains(disk)) {
+            write(disk.shared(), next);
+        }
+    }
+
+    private static void write(Path directory, Ledger ledger) throws IOException {
+        Path file = directory.resolve(LEDGER);
+        writeIfDifferent(file, CheckedJson.encode(ledger));
+        write(directory, ledger.committed().state().files());
+        // The remains of an interrupted write could hold a destroyed key.
+        try (DirectoryStream<Path> remains =
+                Files.newDirectoryStream(file.resolveSibling("."), ".*.part")) {
+            for (Path remnant : remains) {
+                Files.deleteIfExists(remnant);
+            }
+        }
+    }
+
+    private static boolean has(Path file, String text) {
+        byte[] wanted = text.getBytes(StandardCharsets.UTF_8);
+        try (InputStream in = Files.newInputStream(file)) {
+            return Arrays.equals(in.readNBytes(wanted.length + 1), wanted);
+        } catch (IOException _) {
+            return false; // Missing or unreadable.
+        }
+    }
+
+    private static void writeIfDifferent(Path file, String text) throws IOException {
+        if (has(file, text)) {
+            return;
+        }
+        DurableFiles.createDirectories(requireNonNull(file.getParent()), RunDirectory.PRIVATE);
+        DurableFiles.replace(file, text, DurableFiles.OWNER_ONLY);
+    }
+
+    private static Optional<Ledger> readLedger(Path directory) {
+        Path file = directory.resolve(LEDGER);
+        try {
+            return Optional.of(CheckedJson.read(file, Ledger.class));
+        } catch (IOException e) {
+            LOG.warn("{} is missing or damaged, so another copy is used", file);
+            return Optional.empty();
+        }
+    }
+
+    /** Removes what an interrupted first start has left, which may be from another CA. */
+    private static void clear(RunDirectory run) throws IOException {
+        DirectoryTree.delete(run.shared());
+        DurableFiles.createDirectories(run.shared(), RunDirectory.PRIVATE);
+    }
+}

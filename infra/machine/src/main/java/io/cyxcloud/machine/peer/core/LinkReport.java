@@ -1,0 +1,41 @@
+package io.cyxcloud.machine.peer.core;
+
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What one machine observes about its links. All sets hold machine numbers.
+ *
+ * @param silent the machines with which calls fail in either direction, now or repeatedly
+ * @param blockedPorts for each machine that responds to probes, a port that cannot be reached
+ * @param lossy the machines from which some packets are lost
+ * @param isLossSevere whether one of those loses too many for TCP to be useful
+ * @param isExcluded whether the machine has stepped aside
+ */
+public record LinkReport(
+        int machine,
+        Vote vote,
+        WriteShare share,
+        Set<Integer> silent,
+        Map<Integer, Integer> blockedPorts,
+        Set<Integer> lossy,
+        boolean isLossSevere,
+        boolean isExcluded) {
+    /** A machine's running part of a log quorum that survives the loss of any one machine. */
+    public enum Vote {
+        LEADER,
+        FOLLOWER,
+        NONE
+    }
+
+    /** How many shards of a new chunk a machine can store, and how many a write needs. */
+    public record WriteShare(int shardCount, int quorum) {
+        public static final WriteShare UNKNOWN = new WriteShare(0, 0);
+    }
+
+    public LinkReport {
+        blockedPorts = Map.copyOf(blockedPorts);
+        silent = Set.copyOf(silent);
+        lossy = Set.copyOf(lossy);
+    }
+}

@@ -1,0 +1,44 @@
+package io.cyxcloud.runtime.config.sections;
+
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.error.OperatorException;
+
+/** Validates the {@code metadata} and {@code history} configuration sections. */
+public final class PlacementSection {
+    /** One thread for each object and chunk partition of a default cluster. */
+    private static final int DEFAULT_THREADS_MAX = 8;
+
+    private PlacementSection() {}
+
+    /**
+     * Returns the garbage collection limits.
+     *
+     * @throws OperatorException if the retention times are invalid
+     */
+    public static GarbageLimits garbage(CyxConfig config) {
+        long unplacedMs = config.metadata().unplacedRetention().toMillis();
+        if (unplacedMs <= config.ingest().lease().toMillis()) {
+            throw new OperatorException(
+                    "metadata.unplacedRetention: expected more than ingest.lease");
+        }
+        try {
+            return GarbageLimits.of(config.history().window().toMillis(), unplacedMs);
+        } catch (IllegalArgumentException e) {
+            throw new OperatorException(
+                    "history.window or metadata.unplacedRetention: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Returns the number of stream threads. Each thread fetches and commits on its own, so threads
+     * that cannot run in parallel only multiply requests and syncs.
+     */
+    public static int threads(CyxConfig config) {
+        int configured = config.metadata().threads();
+        return configured > 0
+                ? configured
+                : Math.clamp(
+                        Runtime.getRuntime().availableProcessors() / 2, 1, DEFAULT_THREADS_MAX);
+    }
+}

@@ -1,0 +1,5 @@
+/** JSON rendering of events. */
+@NullMarked
+package io.cyxcloud.runtime.json;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The cluster's certificate authority and root credentials. */
+@NullMarked
+package io.cyxcloud.runtime.pki;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,53 @@
+package io.cyxcloud.runtime.process;
+
+import io.cyxcloud.events.file.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * Selects the log destination. Call it before the first logger is created. It only sets system
+ * properties for logback and must not use a logger itself.
+ */
+public final class LogSetup {
+    private static final String CONFIGURATION = "logback.configurationFile";
+    private static final String FILE = "cyxcloud.log";
+
+    /** Set this variable to {@code json} to log one JSON object per line. */
+    private static final String FORMAT = "CYXCLOUD_LOGS_FORMAT";
+
+    private LogSetup() {}
+
+    /** Logs to a rolling file, keeping at most three files of 10 MiB. */
+    public static void toFile(Path file) {
+        if (System.getProperty(CONFIGURATION) == null) {
+            System.setProperty(CONFIGURATION, configuration("file"));
+            System.setProperty(FILE, file.toString());
+            createDirectory(file);
+        }
+    }
+
+    /** Creates the log directory durably. Logback would create it without a sync. */
+    private static void createDirectory(Path file) {
+        try {
+            DurableFiles.createParents(file);
+        } catch (IOException e) {
+            // the role reports an unusable data directory, and logback an unusable log file
+        }
+    }
+
+    /** Logs to standard error, for a role that runs under a supervisor. */
+    public static void toConsole() {
+        if (System.getProperty(CONFIGURATION) == null) {
+            System.setProperty(CONFIGURATION, configuration("console"));
+        }
+    }
+
+    /** Returns whether logs are JSON, in which case they include structured fields. */
+    public static boolean isJson() {
+        return "json".equals(System.getenv(FORMAT));
+    }
+
+    private static String configuration(String target) {
+        return "io/cyxcloud/runtime/logback-" + target + (isJson() ? "-json.xml" : ".xml");
+    }
+}

@@ -1,0 +1,13 @@
+<included>
+  <logger name="io.cyxcloud" level="INFO"/>
+  <!-- Kafka clients log warnings for transient errors that they recover from automatically. -->
+  <logger name="org.apache.kafka.clients" level="ERROR"/>
+  <logger name="org.apache.kafka.streams" level="WARN"/>
+  <!-- Inherits Kafka's own messages about each startup step. -->
+  <logger name="io.cyxcloud.kafka.broker.ReplicaServer" level="WARN"/>
+  <!-- These warn about every change of leadership and every clean stop of a log replica. -->
+  <logger name="kafka.coordinator.transaction.TransactionStateManager" level="ERROR"/>
+  <logger name="kafka.server.ReplicaFetcherThread" level="ERROR"/>
+  <logger name="org.apache.kafka.controller.QuorumController" level="ERROR"/>
+  <logger name="org.apache.kafka.raft.KafkaRaftClient" level="ERROR"/>
+</included>

@@ -1,6 +1,0 @@
-package io.cyxcloud.server.admin.api;
-
-/** A request or response without fields. */
-public record None() {
-    public static final None VALUE = new None();
-}

@@ -1,5 +1,0 @@
-/** The types that all endpoints of the admin API share. */
-@NullMarked
-package io.cyxcloud.server.admin.api;
-
-import org.jspecify.annotations.NullMarked;

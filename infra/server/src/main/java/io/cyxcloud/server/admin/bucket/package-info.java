@@ -1,5 +1,0 @@
-/** The admin endpoints for bucket usage, quotas and object layouts. */
-@NullMarked
-package io.cyxcloud.server.admin.bucket;
-
-import org.jspecify.annotations.NullMarked;

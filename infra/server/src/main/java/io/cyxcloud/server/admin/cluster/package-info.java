@@ -1,5 +1,0 @@
-/** The admin endpoints for status, nodes, machines and background work. */
-@NullMarked
-package io.cyxcloud.server.admin.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The admin endpoints for users, access keys, groups and policies. */
-@NullMarked
-package io.cyxcloud.server.admin.identity;
-
-import org.jspecify.annotations.NullMarked;

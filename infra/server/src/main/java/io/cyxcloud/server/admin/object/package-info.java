@@ -1,5 +1,0 @@
-/** Admin endpoints for one object's shard locations and events. */
-@NullMarked
-package io.cyxcloud.server.admin.object;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The admin API: its route table, authorization and OpenAPI document. */
-@NullMarked
-package io.cyxcloud.server.admin;
-
-import org.jspecify.annotations.NullMarked;

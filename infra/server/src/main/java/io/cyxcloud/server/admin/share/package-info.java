@@ -1,5 +1,0 @@
-/** Admin routes for share links, which are presigned URLs. */
-@NullMarked
-package io.cyxcloud.server.admin.share;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The names of archive files, and the sequence that they form. Pure. */
-@NullMarked
-package io.cyxcloud.server.archive.core;
-
-import org.jspecify.annotations.NullMarked;

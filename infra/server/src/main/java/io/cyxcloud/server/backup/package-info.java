@@ -1,5 +1,0 @@
-/** The format of log backups (checkpoints and steps), and the stores that hold them. */
-@NullMarked
-package io.cyxcloud.server.backup;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Stores the log's backup in the cluster itself, and finds it on the nodes without metadata. */
-@NullMarked
-package io.cyxcloud.server.clusterfiles;
-
-import org.jspecify.annotations.NullMarked;

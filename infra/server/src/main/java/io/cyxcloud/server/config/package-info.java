@@ -1,5 +1,0 @@
-/** Binds a YAML file, environment variables and flags to validated configuration records. */
-@NullMarked
-package io.cyxcloud.server.config;
-
-import org.jspecify.annotations.NullMarked;

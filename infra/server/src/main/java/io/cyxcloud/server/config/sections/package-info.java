@@ -1,5 +1,0 @@
-/** Converts configuration sections into the settings of other modules. */
-@NullMarked
-package io.cyxcloud.server.config.sections;
-
-import org.jspecify.annotations.NullMarked;

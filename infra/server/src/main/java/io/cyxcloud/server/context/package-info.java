@@ -1,5 +1,0 @@
-/** The clients and resources that all roles of one process share. */
-@NullMarked
-package io.cyxcloud.server.context;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Completes erasures: purges remove unreadable data from every disk of the cluster. */
-@NullMarked
-package io.cyxcloud.server.erasure;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The machines and disks of a server cluster, as immutable values. */
-@NullMarked
-package io.cyxcloud.server.machine.core;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** A machine's disks, its run directory and its copies of the roster. */
-@NullMarked
-package io.cyxcloud.server.machine.disk;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Decides where the log's replicas belong, and the steps that get them there. Pure. */
-@NullMarked
-package io.cyxcloud.server.machine.log.core;
-
-import org.jspecify.annotations.NullMarked;

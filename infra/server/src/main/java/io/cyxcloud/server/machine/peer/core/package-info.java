@@ -1,5 +1,0 @@
-/** The state that machines agree on, and the rules for changing it. */
-@NullMarked
-package io.cyxcloud.server.machine.peer.core;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** How machines join a cluster, find each other and agree on its keys and certificates. */
-@NullMarked
-package io.cyxcloud.server.machine.peer;
-
-import org.jspecify.annotations.NullMarked;

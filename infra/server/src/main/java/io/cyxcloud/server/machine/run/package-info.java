@@ -1,5 +1,0 @@
-/** Runs many roles in one process, for {@code server}. */
-@NullMarked
-package io.cyxcloud.server.machine.run;
-
-import org.jspecify.annotations.NullMarked;

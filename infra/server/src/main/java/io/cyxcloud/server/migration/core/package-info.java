@@ -1,5 +1,0 @@
-/** The state of a migration, and the comparison of two stores. */
-@NullMarked
-package io.cyxcloud.server.migration.core;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Copies buckets from another S3 store, with their versions, times and settings. */
-@NullMarked
-package io.cyxcloud.server.migration;
-
-import org.jspecify.annotations.NullMarked;

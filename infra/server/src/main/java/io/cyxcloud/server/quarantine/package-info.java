@@ -1,5 +1,0 @@
-/** Reports the records that consumers skip or cannot decode. */
-@NullMarked
-package io.cyxcloud.server.quarantine;
-
-import org.jspecify.annotations.NullMarked;

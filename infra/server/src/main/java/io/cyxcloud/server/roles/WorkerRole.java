@@ -1,0 +1,114 @@
+package io.cyxcloud.server.roles;
+
+import io.cyxcloud.admin.api.AdminCluster;
+import io.cyxcloud.admin.history.RestoreJob;
+import io.cyxcloud.admin.keys.KeyRewrap;
+import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.jobs.engine.JobEngine;
+import io.cyxcloud.jobs.engine.JobStore;
+import io.cyxcloud.jobs.engine.JobType;
+import io.cyxcloud.jobs.engine.PollLoop;
+import io.cyxcloud.jobs.migration.MigrationJob;
+import io.cyxcloud.jobs.replication.BucketReplication;
+import io.cyxcloud.jobs.replication.ReplicationProgress;
+import io.cyxcloud.jobs.s3client.http.OwnGateway;
+import io.cyxcloud.jobs.s3client.http.RawS3Client;
+import io.cyxcloud.jobs.snapshot.ScheduleJob;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.clone.CloneCollector;
+import io.cyxcloud.placement.clone.Clones;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.sections.ConsoleSection;
+import io.cyxcloud.runtime.context.CloseableStack;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.server.metrics.JobMeters;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Starts a worker, which runs jobs and releases the data of deleted snapshots. */
+final class WorkerRole {
+    /** A migration has 16 transfers in flight. */
+    private static final int MIGRATIONS_MAX = 1;
+
+    private static final int RESTORES_MAX = 16;
+
+    /** Leaves the partitions to clients between two passes. */
+    private static final Duration SWEEP_PAUSE = Duration.ofMillis(200);
+
+    private static final Duration SWEEP_PERIOD = Duration.ofMinutes(1);
+
+    private WorkerRole() {}
+
+    static AutoCloseable start(CyxConfig config, ProcessContext context)
+            throws IOException, InterruptedException {
+        // Rejects invalid settings now, not in the first job.
+        var _ = RootCredentials.read(config.gateway().credentials());
+        var _ = ConsoleSection.gateway(config);
+        CloseableStack parts = new CloseableStack();
+        try {
+            AdminCluster cluster = parts.add(AdminCluster.serving(config, context));
+            Metadata metadata = cluster.metadata();
+            JobMeters meters = new JobMeters(parts.add(context.meters()), new JobStore(metadata));
+            String name =
+                    config.tls()
+                            .certificate()
+                            .toFile()
+                            .getName()
+                            .replaceAll("^worker-|\\.crt$", "");
+            JobEngine engine =
+                    parts.add(
+                            new JobEngine(
+                                    metadata,
+                                    name,
+                                    kind -> type(kind, cluster, metadata, meters),
+                                    System::nanoTime));
+            parts.add(new PollLoop("jobs", engine::poll));
+            parts.add(new PollLoop("job metrics", meters::refresh));
+            parts.add(new PollLoop("clones", () -> sweep(new Clones(metadata), meters)));
+            parts.add(context.healthChecks().register(RoleKind.WORKER.command(), Optional::empty));
+            return parts;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            parts.close();
+            throw e;
+        }
+    }
+
+    private static JobType type(
+            JobKind kind, AdminCluster cluster, Metadata metadata, JobMeters meters) {
+        Supplier<RawS3Client> gateway = () -> OwnGateway.open(cluster.config());
+        return switch (kind) {
+            case MIGRATION ->
+                    JobType.finite(
+                            MIGRATIONS_MAX,
+                            run ->
+                                    new MigrationJob(
+                                            run, cluster.jobSecrets(), gateway, meters::add));
+            case REPLICATION ->
+                    JobType.continuous(
+                            job -> ReplicationProgress.read(metadata, job).hasWork(),
+                            run ->
+                                    new BucketReplication(
+                                            run,
+                                            cluster.jobSecrets(),
+                                            cluster.shared(RawS3Client.class, gateway::get)));
+            case SCHEDULE ->
+                    JobType.continuous(
+                            job -> ScheduleJob.hasWork(job, System.currentTimeMillis()),
+                            run -> new ScheduleJob(run, InstantSource.system()));
+            case RESTORE -> JobType.finite(RESTORES_MAX, run -> RestoreJob.open(cluster, run));
+            case REWRAP -> JobType.finite(1, run -> new KeyRewrap(cluster, run));
+        };
+    }
+
+    /** The collector keeps no state, and any number may run, so it needs no job. */
+    private static Duration sweep(Clones clones, JobMeters meters) {
+        CloneCollector.Pass pass =
+                new CloneCollector(clones, clones::hasBucket).run(System.currentTimeMillis());
+        meters.swept(pass);
+        return pass.hasMore() ? SWEEP_PAUSE : SWEEP_PERIOD;
+    }
+}

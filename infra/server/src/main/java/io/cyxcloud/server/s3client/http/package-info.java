@@ -1,5 +1,0 @@
-/** A blocking S3 client that passes headers and bodies through unchanged. */
-@NullMarked
-package io.cyxcloud.server.s3client.http;
-
-import org.jspecify.annotations.NullMarked;

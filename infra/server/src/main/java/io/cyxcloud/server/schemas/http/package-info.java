@@ -1,5 +1,0 @@
-/** The read-only schema registry API, which is compatible with Confluent's clients. */
-@NullMarked
-package io.cyxcloud.server.schemas.http;
-
-import org.jspecify.annotations.NullMarked;

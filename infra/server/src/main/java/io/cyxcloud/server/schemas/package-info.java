@@ -1,5 +1,0 @@
-/** The Avro schemas of this release, as commands and the registry API show them. */
-@NullMarked
-package io.cyxcloud.server.schemas;
-
-import org.jspecify.annotations.NullMarked;

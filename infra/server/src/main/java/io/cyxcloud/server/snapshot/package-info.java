@@ -1,5 +1,0 @@
-/** Takes scheduled snapshots, and releases the data of deleted snapshots and forks. */
-@NullMarked
-package io.cyxcloud.server.snapshot;
-
-import org.jspecify.annotations.NullMarked;

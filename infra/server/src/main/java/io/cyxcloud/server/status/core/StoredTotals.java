@@ -1,8 +1,0 @@
-package io.cyxcloud.server.status.core;
-
-/**
- * The totals of client data in the cluster.
- *
- * @param sizeBytes the logical size of the current object versions
- */
-public record StoredTotals(long bucketCount, long objectCount, long sizeBytes) {}

@@ -1,5 +1,0 @@
-/** Collects the cluster status from the log and the metadata. */
-@NullMarked
-package io.cyxcloud.server.status;
-
-import org.jspecify.annotations.NullMarked;

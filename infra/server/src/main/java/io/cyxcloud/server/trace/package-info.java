@@ -1,5 +1,0 @@
-/** Exports request traces to OpenTelemetry. */
-@NullMarked
-package io.cyxcloud.server.trace;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,99 @@
+package io.cyxcloud.server.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.machine.core.DiskEntry;
+import io.cyxcloud.machine.core.DiskState;
+import io.cyxcloud.machine.core.MachineEntry;
+import io.cyxcloud.machine.core.MachineIdentity;
+import io.cyxcloud.machine.core.PortBlock;
+import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.machine.disk.DiskLabel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class StaleCopiesTest {
+    private final MachineIdentity machine = new MachineIdentity(new UUID(0, 1), 1, new UUID(0, 2));
+    private final Disk first;
+    private final Disk second;
+    private DiskState secondState = DiskState.ACTIVE;
+
+    StaleCopiesTest(@TempDir Path directory) throws IOException {
+        first = new Disk(directory.resolve("1"), new DiskLabel(1, machine, 1, new UUID(1, 1)));
+        second = new Disk(directory.resolve("2"), new DiskLabel(1, machine, 2, new UUID(1, 2)));
+        Files.createDirectories(first.log());
+        Files.createDirectories(first.state());
+    }
+
+    @Test
+    void copiesInUseAreNotStale() {
+        assertThat(find(first, second)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "RETIRED")
+    void anAbsentDiskMayHoldAnything(DiskState state) {
+        secondState = state;
+        assertThat(find(first)).get().asString().endsWith("'cyxcloud machine remove --lost m1-d2'");
+    }
+
+    @Test
+    void aDiskThatTheOperatorHasRemovedIsNotAwaited() {
+        secondState = DiskState.RETIRED;
+        assertThat(find(first)).isEmpty();
+    }
+
+    private static DiskEntry entry(Disk disk, DiskState state) {
+        return new DiskEntry(
+                disk.number(), disk.id(), state, "", "", "", DiskEntry.NO_LOG_SLOT, 0, false);
+    }
+
+    @Test
+    void stateMovesToAPreferredDiskOnlyIfItCanBeCopied() throws IOException {
+        List<Disk> both = List.of(first, second);
+        List<Disk> preferred = List.of(second);
+        Files.writeString(first.state().resolve("rows"), "rows");
+        Files.createFile(second.root());
+        assertThat(new StateDisk(both, preferred).choose(both, preferred)).contains(first);
+
+        Files.delete(second.root());
+        assertThat(new StateDisk(both, preferred).choose(both, preferred)).contains(second);
+        assertThat(second.state().resolve("rows")).hasContent("rows");
+        assertThat(StateDisk.isDiscarded(first)).isTrue();
+    }
+
+    @Test
+    void aReturnedDiskKeepsItsReplicaForAWhile() throws IOException {
+        Files.createDirectories(second.log());
+        assertThat(find(first, second)).contains("m1-d2 has a log replica that is not running");
+    }
+
+    @Test
+    void unusedStateCountsUntilItsDeletionIsComplete() throws IOException {
+        Files.createDirectories(second.state());
+        assertThat(find(first, second)).contains("m1-d2 has unused state stores");
+        Files.move(second.state(), second.state().resolveSibling("m1-d2.deleted"));
+        assertThat(find(first, second)).contains("m1-d2 has unused state stores");
+        StateDisk.discard(second);
+        assertThat(find(first, second)).isEmpty();
+    }
+
+    private Optional<String> find(Disk... working) {
+        return StaleCopies.find(
+                MachineEntry.of(1, machine.id(), "127.0.0.1", new PortBlock(17_000), 9_000)
+                        .withDisk(entry(first, DiskState.ACTIVE))
+                        .withDisk(entry(second, secondState)),
+                List.of(working),
+                Set.of(first),
+                Optional.of(first));
+    }
+}

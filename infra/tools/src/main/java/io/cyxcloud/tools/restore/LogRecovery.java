@@ -1,0 +1,273 @@
+package io.cyxcloud.tools.restore;
+
+import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.backup.restore.LogRestore;
+import io.cyxcloud.backup.restore.RestorePlan;
+import io.cyxcloud.backup.restore.RestorePlanner;
+import io.cyxcloud.kafka.broker.JournalFile;
+import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.error.OperatorException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rebuilds a lost log from what is left of it: the backup on the disks or an export, continued by
+ * stopped replicas. Planning changes nothing. Blocking and not thread-safe.
+ */
+public final class LogRecovery {
+    /**
+     * What a recovery restores.
+     *
+     * @param source the backup or export that is read
+     * @param checkpoint the number of the checkpoint that is used; 0 if none
+     * @param recoveryPointMs every change that was acknowledged before this time is restored; Unix
+     *     ms, or 0 if the log has had no backup
+     * @param damage the files that are damaged, but that others replace
+     * @param cautions why a later or another backup may be the right one
+     * @param replicas the later changes that are restored too
+     */
+    public record Report(
+            String source,
+            String log,
+            long checkpoint,
+            int stepCount,
+            long rowCount,
+            long recordCount,
+            long recoveryPointMs,
+            List<String> damage,
+            List<String> cautions,
+            ReplicaTail.Result replicas) {
+        @Override
+        public String toString() {
+            List<String> lines = new ArrayList<>();
+            if (recoveryPointMs == 0) {
+                lines.add("recovery point: none, because there was no backup");
+            } else {
+                String files =
+                        (checkpoint == 0 ? "" : "a checkpoint and ")
+                                + stepCount
+                                + (stepCount == 1 ? " step" : " steps");
+                lines.add("%s of log %s from %s".formatted(files, log, source));
+                lines.add("%d rows and %d records".formatted(rowCount, recordCount));
+                lines.add("recovery point: " + Instant.ofEpochMilli(recoveryPointMs));
+            }
+            damage.forEach(file -> lines.add("not used: " + file));
+            cautions.forEach(caution -> lines.add("caution: " + caution));
+            lines.addAll(replicas.describe());
+            return "  " + String.join("\n  ", lines);
+        }
+    }
+
+    private final LogRestore restore;
+    private final List<BackupStore> backups;
+    private final List<Path> replicas;
+    private final RestorePlan plan;
+    private final List<String> cautions = new ArrayList<>();
+    private final boolean acceptsLoss;
+    private final boolean isLogNamed;
+
+    /**
+     * Verifies the files, and plans the recovery. Needs no broker.
+     *
+     * @param backups the one to restore, followed by the others that the cluster has
+     * @param replicas the directories of stopped replicas of any logs, older ones first
+     * @param wanted the log to restore; null for the latest
+     * @param acceptsLoss whether to give up changes that are behind damage, or only in another
+     *     backup
+     * @throws OperatorException if no log can be restored, or only with a loss that is not accepted
+     * @throws IOException if a backup cannot be read now
+     */
+    public LogRecovery(
+            CyxConfig.Kafka kafka,
+            List<BackupStore> backups,
+            List<Path> replicas,
+            @Nullable LogId wanted,
+            boolean acceptsLoss,
+            Consumer<String> progress)
+            throws IOException {
+        this.restore = new LogRestore(kafka, progress);
+        this.backups = List.copyOf(backups);
+        this.replicas = List.copyOf(replicas);
+        this.acceptsLoss = acceptsLoss;
+        this.isLogNamed = wanted != null;
+        BackupStore source = backups.getFirst();
+        progress.accept("reading " + source);
+        // An export that is empty is a wrong location, and says nothing about the log.
+        Optional<RestorePlan> empty =
+                wanted == null && backups.size() == 1
+                        ? EmptyBackup.plan(source, replicas)
+                        : Optional.empty();
+        this.plan =
+                empty.isPresent() ? empty.get() : RestorePlanner.choose(source, wanted, progress);
+        findCautions();
+        List<String> reasons = laterBackups(progress);
+        Optional.ofNullable(plan.loss()).ifPresent(reasons::add);
+        if (!reasons.isEmpty()) {
+            String loss =
+                    "changes after %s are not restored: %s"
+                            .formatted(
+                                    Instant.ofEpochMilli(plan.recoveryPointMs()),
+                                    String.join("; ", reasons));
+            if (!acceptsLoss) {
+                throw new OperatorException(
+                        loss
+                                + ". Nothing was changed. Use --accept-loss to restore up to that time");
+            }
+            progress.accept(loss);
+        }
+    }
+
+    /** Completes the files of crashed replicas, so that a plan sees all of their records. */
+    public static void replayJournals(List<Path> replicas) throws IOException {
+        for (Path replica : replicas) {
+            JournalFile.replay(replica);
+        }
+    }
+
+    /** Returns the backup on the disks of stopped servers. A new disk has no shards yet. */
+    public static NodeBackup backupOn(
+            CyxConfig config, List<Disk> disks, boolean isReadOnly, Consumer<String> progress) {
+        List<Path> shards = disks.stream().map(Disk::shards).filter(Files::isDirectory).toList();
+        return NodeBackup.ofDisks(config, shards, isReadOnly, progress);
+    }
+
+    /**
+     * Keeps {@code server --resume --accept-loss} from discarding records that a recovery would
+     * keep. A backup that cannot be restored from these disks is reported, and is no obstacle.
+     *
+     * @param survivors the disks of the stopped server
+     * @param lost the argument of {@code --resume}
+     * @throws OperatorException if the backup is ahead of their replicas
+     */
+    public static void requireUnneeded(
+            CyxConfig config, List<Disk> survivors, String lost, Consumer<String> progress)
+            throws IOException {
+        RestorePlan plan;
+        try (NodeBackup backup = backupOn(config, survivors, false, progress)) {
+            plan = RestorePlanner.choose(backup, null, progress);
+        } catch (IOException | OperatorException e) {
+            progress.accept("The log's backup cannot be used: " + e.getMessage());
+            return;
+        }
+        List<Path> replicas = survivors.stream().map(Disk::log).toList();
+        replayJournals(replicas);
+        if (new ReplicaTail(plan, replicas).isBehindBackup()) {
+            List<String> roots = survivors.stream().map(disk -> disk.root().toString()).toList();
+            throw new OperatorException(
+                    "cannot resume: the backup has records that the surviving log replica lacks. To keep both, run 'cyxcloud recover --damaged --lost %s %s'"
+                            .formatted(lost, String.join(" ", roots)));
+        }
+    }
+
+    /**
+     * Rejects a plan that rests on a guess, because the recovered cluster deletes the disks' backup
+     * and the shards that the restored log does not know.
+     *
+     * @throws OperatorException if the export may be outdated, or may be that of a clone
+     */
+    public void requireCertain() throws IOException {
+        Optional<BackupStore> onDisks = onDisks();
+        if (onDisks.isEmpty() && !acceptsLoss) {
+            throw new OperatorException(
+                    "the disks may have a later backup than this export. List them too, or give up their backup with --accept-loss");
+        }
+        LogId chosen = plan.backup().id();
+        List<LogId> others = logsOfOtherBrokers();
+        boolean isExport = !(backups.getFirst() instanceof NodeBackup);
+        if (isExport
+                && !isLogNamed
+                && !others.isEmpty()
+                && (onDisks.isEmpty() || !LogBackup.logs(onDisks.get()).contains(chosen))) {
+            throw new OperatorException(
+                    "the export also has the logs %s, and %s may be that of a clone. Choose one with --log"
+                            .formatted(others, chosen));
+        }
+    }
+
+    /** Reads all records, and returns what {@link #run} would restore. */
+    public Report preview() throws IOException {
+        ReplicaTail tail = new ReplicaTail(plan, replicas);
+        tail.read(_ -> {});
+        return report(tail);
+    }
+
+    /**
+     * Writes the log to new, empty brokers. Fails as {@link LogRestore#run} does.
+     *
+     * @param setAside the directories that the replicas have now
+     */
+    public Report run(List<Path> setAside) throws IOException, InterruptedException {
+        replayJournals(setAside);
+        ReplicaTail tail = new ReplicaTail(plan, setAside);
+        restore.run(plan, tail::read, backups);
+        return report(tail);
+    }
+
+    /** The recovered cluster deletes the other backups' logs after its second checkpoint. */
+    private List<String> laterBackups(Consumer<String> progress) throws IOException {
+        List<String> later = new ArrayList<>();
+        for (BackupStore other : backups.subList(1, backups.size())) {
+            progress.accept("comparing with " + other);
+            for (LogId id : LogBackup.logs(other)) {
+                try {
+                    long endMs =
+                            RestorePlanner.plan(new LogBackup(other, id), progress)
+                                    .recoveryPointMs();
+                    if (endMs > plan.recoveryPointMs()) {
+                        later.add(
+                                "%s reaches %s, and is used without --from"
+                                        .formatted(other, Instant.ofEpochMilli(endMs)));
+                    }
+                } catch (OperatorException e) {
+                    progress.accept("not used: " + e.getMessage());
+                }
+            }
+        }
+        return later;
+    }
+
+    private void findCautions() throws IOException {
+        if (onDisks().isEmpty()) {
+            cautions.add(
+                    "the backup on the disks was not read, and may be later. The recovered cluster deletes it. To compare the two, list the disks too");
+        }
+        for (LogId other : logsOfOtherBrokers()) {
+            cautions.add("there is also log %s, which --log selects".formatted(other));
+        }
+    }
+
+    private Optional<BackupStore> onDisks() {
+        return backups.stream().filter(NodeBackup.class::isInstance).findFirst();
+    }
+
+    private List<LogId> logsOfOtherBrokers() throws IOException {
+        return LogBackup.logs(backups.getFirst()).stream()
+                .filter(other -> !other.cluster().equals(plan.backup().id().cluster()))
+                .toList();
+    }
+
+    private Report report(ReplicaTail tail) {
+        return new Report(
+                backups.getFirst().toString(),
+                plan.backup().id().toString(),
+                plan.checkpoint() == null ? 0 : plan.checkpoint().number(),
+                plan.steps().size(),
+                plan.rowCount(),
+                plan.recordCount(),
+                plan.recoveryPointMs(),
+                plan.warnings(),
+                cautions,
+                tail.result());
+    }
+}

@@ -1,0 +1,50 @@
+package io.cyxcloud.backup.checkpoint;
+
+import io.cyxcloud.backup.files.ClusterFiles;
+import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.placement.checkpoint.core.CheckpointSchedule;
+import io.cyxcloud.placement.store.LiveRows;
+import io.cyxcloud.runtime.config.LogConfig;
+import io.cyxcloud.runtime.error.OperatorException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * What the checkpoint leader works with. It owns none of it.
+ *
+ * @param tempDirectory holds sorted runs, which are unlinked as soon as they are opened, and the
+ *     offsets of a baseline that is being written
+ * @param liveRows read only if no checkpoint covers the beginning of a changelog
+ */
+public record CheckpointContext(
+        LogConfig config,
+        KafkaAccess kafka,
+        EventLog log,
+        ClusterFiles files,
+        Path tempDirectory,
+        LiveRows liveRows) {
+    /**
+     * Checks the settings.
+     *
+     * @throws OperatorException if one of them is zero
+     */
+    public CheckpointContext {
+        Map.of(
+                        "log.backupEvery", config.backupEvery().toMillis(),
+                        "log.checkpointEvery", config.checkpointEvery().toMillis(),
+                        "log.retentionSize", config.retentionSize().bytes())
+                .forEach((name, value) -> {
+                    if (value <= 0) {
+                        throw new OperatorException(name + ": expected more than 0");
+                    }
+                });
+    }
+
+    CheckpointSchedule schedule() {
+        return CheckpointSchedule.of(
+                config.checkpointEvery().toMillis(),
+                config.retention().toMillis(),
+                config.retentionSize().bytes());
+    }
+}

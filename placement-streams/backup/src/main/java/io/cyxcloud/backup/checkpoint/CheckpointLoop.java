@@ -1,0 +1,119 @@
+package io.cyxcloud.backup.checkpoint;
+
+import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a {@link CheckpointLeader} on its own thread whenever this instance leads. Thread-safe. */
+public final class CheckpointLoop implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(CheckpointLoop.class);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(30);
+    private static final Duration STOP_MAX = Duration.ofSeconds(15);
+
+    private record ScheduledTask(LeaderTask task, Activity activity) {}
+
+    private final CheckpointContext context;
+    private final BooleanSupplier isLeader;
+    private final List<ScheduledTask> tasks;
+    private final Activity leading =
+            new Activity("lead the log's backup", Duration.ZERO, Duration.ZERO, BACKOFF_MAX);
+    private final Thread thread;
+    private volatile @Nullable CheckpointLeader leader;
+    private volatile boolean closed;
+
+    private CheckpointLoop(
+            CheckpointContext context, BooleanSupplier isLeader, List<LeaderTask> tasks) {
+        this.context = context;
+        this.isLeader = () -> !closed && isLeader.getAsBoolean();
+        this.tasks =
+                tasks.stream()
+                        .map(task ->
+                                new ScheduledTask(
+                                        task,
+                                        new Activity(
+                                                "run " + task.getClass().getSimpleName(),
+                                                Duration.ZERO,
+                                                CHECK_INTERVAL,
+                                                BACKOFF_MAX)))
+                        .toList();
+        this.thread = Thread.ofPlatform().daemon().name("checkpoint-leader").unstarted(this::run);
+    }
+
+    /** Starts the thread. */
+    public static CheckpointLoop start(
+            CheckpointContext context, BooleanSupplier isLeader, List<LeaderTask> tasks) {
+        CheckpointLoop loop = new CheckpointLoop(context, isLeader, tasks);
+        loop.thread.start();
+        return loop;
+    }
+
+    /** Returns the status; empty unless this instance leads. */
+    public Optional<CheckpointStatus> status() {
+        return Optional.ofNullable(leader).map(CheckpointLeader::status);
+    }
+
+    /** Abandons the work in progress, which the next leader repeats. */
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+        try {
+            if (!thread.join(STOP_MAX)) {
+                LOG.warn("The checkpoint leader did not stop within {}", STOP_MAX);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void run() {
+        try {
+            while (!closed) {
+                if (!isLeader.getAsBoolean()) {
+                    endTerm();
+                    Thread.sleep(CHECK_INTERVAL);
+                } else if (!leading.isDue() || !leading.run(this::lead)) {
+                    Thread.sleep(CHECK_INTERVAL);
+                }
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("The checkpoint leader is stopping");
+        } finally {
+            var _ = Thread.interrupted(); // Kafka's clients do not close on an interrupted thread.
+            endTerm();
+        }
+    }
+
+    private void lead() throws InterruptedException {
+        CheckpointLeader current = leader;
+        if (current == null) {
+            leader = new CheckpointLeader(context, isLeader, _ -> {});
+        } else if (!current.poll()) {
+            endTerm();
+        } else {
+            for (ScheduledTask one : tasks) {
+                if (one.activity.isDue() && isLeader.getAsBoolean()) {
+                    var _ = one.activity.run(() -> one.task.run(current));
+                }
+            }
+        }
+    }
+
+    private void endTerm() {
+        CheckpointLeader ended = leader;
+        leader = null;
+        if (ended != null) {
+            try (ended) {
+                tasks.forEach(one -> one.task.reset());
+            } catch (RuntimeException e) {
+                LOG.warn("Cannot close the checkpoint leader's clients: {}", e.toString());
+            }
+        }
+    }
+}

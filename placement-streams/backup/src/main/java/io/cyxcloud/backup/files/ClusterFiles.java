@@ -1,0 +1,437 @@
+package io.cyxcloud.backup.files;
+
+import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
+import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.ObjectIdentity;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.SystemBucket;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.ingest.DataPath;
+import io.cyxcloud.ingest.api.StreamWriter;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.ingest.shards.DataPathLog;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ListedObject;
+import io.cyxcloud.placement.api.query.ObjectPage;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.client.ClusterView;
+import io.cyxcloud.placement.selection.core.FaultTolerance;
+import io.cyxcloud.placement.selection.core.StandardClass;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.wiring.PlacedChunkDirectory;
+import io.cyxcloud.shardstore.client.ShardClient;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster's own {@link BackupStore}. A file is an encrypted, erasure-coded object of the {@link
+ * SystemBucket}, so repair, drain and scrubbing cover it. It is always one labelled chunk with an
+ * id from {@link FileStreamIds}, so that {@link NodeFiles} can find it without metadata.
+ *
+ * <p>Calls block and are linearizable, also between processes. After an {@link IOException}, a
+ * write or deletion may or may not have taken effect. Thread-safe.
+ */
+public final class ClusterFiles implements BackupStore, AutoCloseable {
+    private static final int NAME_BYTES_MAX = 1_024;
+    private static final String REQUESTER = "backup";
+    private static final RequestOrigin ORIGIN = RequestOrigin.system(REQUESTER, SystemBucket.NAME);
+
+    private final Metadata metadata;
+    private final ClusterView cluster;
+    private final DataPathLog log;
+    private final ShardClient client;
+    private final KeyRing keys;
+    private final ShardInventory inventory;
+    private final NodeFiles nodeFiles;
+    private final OrphanStreams orphans;
+    private final StreamWriter writer;
+    private final int nodesMin;
+
+    private interface Call<T> {
+        T run() throws IOException;
+    }
+
+    private ClusterFiles(
+            Metadata metadata,
+            ClusterView cluster,
+            DataPathLog log,
+            ShardClient client,
+            KeyRing keys,
+            int nodesMin) {
+        this.nodesMin = nodesMin;
+        this.metadata = metadata;
+        this.cluster = cluster;
+        this.log = log;
+        this.client = client;
+        this.keys = keys;
+        this.inventory = ShardInventory.of(client, cluster::map);
+        this.nodeFiles = new NodeFiles(inventory, keys);
+        this.orphans = new OrphanStreams(nodeFiles, metadata, client, log, InstantSource.system());
+        // No broker disk gate: a checkpoint is what frees a full broker.
+        var directory = new PlacedChunkDirectory(cluster, metadata);
+        this.writer =
+                new DataPath(
+                                FileStream.INGEST,
+                                directory,
+                                inventory.transport(),
+                                keys,
+                                log,
+                                REQUESTER)
+                        .writer();
+    }
+
+    /**
+     * Opens the store. It waits for no node, and reads the key file on first use.
+     *
+     * @param metadata not closed with the store
+     * @throws IOException if the TLS files are unusable
+     */
+    public static ClusterFiles open(CyxConfig config, ProcessContext context, Metadata metadata)
+            throws IOException {
+        return new ClusterFiles(
+                metadata,
+                context.cluster(),
+                DataPathLog.of(context.foregroundLog()),
+                context.shardClient(config),
+                context.keys(config),
+                config.cluster().disksMin());
+    }
+
+    /** Returns the same files as a recovery would see them. */
+    public NodeFiles nodeFiles() {
+        return nodeFiles;
+    }
+
+    @Override
+    public Optional<byte[]> find(String name) throws IOException {
+        return call("read " + name, () -> read(name).map(Content::bytes));
+    }
+
+    @Override
+    public boolean create(String name, byte[] content) throws IOException {
+        int nameBytes = name.getBytes(StandardCharsets.UTF_8).length;
+        if (nameBytes < 1 || nameBytes > NAME_BYTES_MAX || content.length > FILE_BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    "'%s' with %d bytes: expected a name of 1 to %d bytes and at most %d bytes"
+                            .formatted(name, content.length, NAME_BYTES_MAX, FILE_BYTES_MAX));
+        }
+        return call(
+                "write " + name,
+                () -> row(name).isEmpty() && write(name, content, new WriteCondition.IfAbsent()));
+    }
+
+    @Override
+    public List<String> list(String prefix) throws IOException {
+        return call("list " + prefix, () -> List.copyOf(objects(prefix, ListedObject::key)));
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        var _ = call("delete " + name, () -> erase(name, null));
+        orphans.onDeleted(name);
+    }
+
+    /**
+     * Stores a file again under the current master key and in the class that fits now, and deletes
+     * its old shards. The file stays readable throughout.
+     *
+     * @return false if the file does not exist, or was deleted or rewritten concurrently
+     */
+    public boolean rewrite(String name) throws IOException {
+        return call(
+                "rewrite " + name,
+                () -> {
+                    Content old = read(name).orElse(null);
+                    if (old == null) {
+                        return false;
+                    }
+                    ObjectRow row = old.row();
+                    if (!write(
+                            name, old.bytes(), new WriteCondition.IfEtag(row.version().etag()))) {
+                        return false;
+                    }
+                    // After a crash here, the old version expires with the history window.
+                    var _ = erase(name, new ExactVersion(row.sequence(), row.id()));
+                    return true;
+                });
+    }
+
+    /**
+     * Returns the files that are stored in a scheme that STANDARD no longer uses, or in a class
+     * that no longer fits. {@link #rewrite} re-encodes them.
+     */
+    public List<String> outdated() throws IOException {
+        ClusterMap map = cluster.map();
+        var members = new ClusterMap(map.epoch(), StandardClass.members(map));
+        Map<StorageClass, Boolean> fitting = new HashMap<>();
+        List<String> names = new ArrayList<>();
+        for (ListedObject file : call("list files", () -> objects("", object -> object))) {
+            FileStreamIds.storageClass(StreamId.parse(file.etag()))
+                    .filter(stored -> !fitting.computeIfAbsent(stored, _ -> fits(members, stored)))
+                    .ifPresent(_ -> names.add(file.key()));
+        }
+        return names;
+    }
+
+    private static boolean fits(ClusterMap members, StorageClass stored) {
+        return stored.equals(StandardClass.fit(members, stored))
+                && FaultTolerance.of(members, stored).rejectionReason().isEmpty();
+    }
+
+    /** Returns a file's wrapped data key, which names the master key version that it needs. */
+    public Optional<WrappedKey> key(String name) throws IOException {
+        return call("read " + name, () -> row(name).map(row -> manifest(row).key()));
+    }
+
+    /**
+     * Deletes streams that are on the nodes but belong to no file: unfinished writes, and files of
+     * a log that was lost. Garbage collection never deletes a system stream that this log did not
+     * place, because it may be the only backup of another log. Call this regularly, and only while
+     * the log is intact. A complete stream stays while a file has its name: it may be a {@link
+     * #rewrite} in progress, or the only copy after a recovery that did not include the rewrite.
+     *
+     * @param prefix a top-level directory with its slash, or empty for all files
+     * @param obsolete accepts the names that the caller would delete if they existed; it must
+     *     reject names that are being written and those of other clusters
+     * @return the names whose streams were deleted
+     */
+    public List<String> removeOrphans(String prefix, Predicate<String> obsolete)
+            throws IOException {
+        Predicate<String> unused = obsolete.and(name -> row(name).isEmpty());
+        return call("remove orphans", () -> orphans.remove(prefix, unused, () -> streams(prefix)));
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+
+    @Override
+    public String toString() {
+        return "the cluster's backup";
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // Never compared, and too large to copy.
+    private record Content(ObjectRow row, byte[] bytes) {}
+
+    private Optional<Content> read(String name) throws IOException {
+        Optional<ObjectRow> row = row(name);
+        while (row.isPresent()) {
+            StreamManifest manifest = manifest(row.get());
+            for (ChunkLocation location : metadata.chunks(manifest.stream(), 0, 1)) {
+                Optional<byte[]> bytes =
+                        new FileRead(
+                                        location,
+                                        cluster.map().nodes(),
+                                        inventory.transport(),
+                                        keys,
+                                        log)
+                                .content(manifest);
+                if (bytes.isPresent()) {
+                    return Optional.of(new Content(row.get(), bytes.get()));
+                }
+            }
+            // The metadata may not know where the shards are, for example after a recovery.
+            Optional<byte[]> listed = nodeFiles.content(manifest);
+            if (listed.isPresent()) {
+                return Optional.of(new Content(row.get(), listed.get()));
+            }
+            Optional<ObjectRow> again = row(name);
+            if (again.isPresent() && again.get().id().equals(row.get().id())) {
+                throw FileRead.damaged(name);
+            }
+            row = again;
+        }
+        return Optional.empty();
+    }
+
+    /** Stores and commits a stream. Returns false if the condition does not hold. */
+    private boolean write(String name, byte[] content, WriteCondition condition)
+            throws IOException {
+        // Listed before the commit: once that succeeds, none of these writes can succeed as well.
+        List<StreamShards> earlier = earlierWrites(name);
+        StorageClass storageClass = writableClass();
+        long random = UUID.randomUUID().getLeastSignificantBits();
+        StreamId stream = FileStreamIds.of(name, storageClass, random);
+        ObjectReply reply =
+                commit(name, storageClass, store(name, storageClass, stream, content), condition);
+        if (reply instanceof ObjectRejected rejected) {
+            // A command that was appended twice may have succeeded the first time.
+            if (row(name).filter(row -> manifest(row).stream().equals(stream)).isPresent()) {
+                return true;
+            }
+            var _ = abandon(stream);
+            if (rejected.reason() != Rejection.PRECONDITION_FAILED
+                    && rejected.reason() != Rejection.NO_SUCH_KEY) {
+                throw new IOException("cannot write " + name + ": " + rejected.detail());
+            }
+            return false;
+        }
+        for (StreamShards other : earlier) {
+            // A stream that this log did not place belongs to another log.
+            if (!metadata.chunks(other.stream(), 0, 1).isEmpty()) {
+                var _ = abandon(other.stream());
+            }
+        }
+        return true;
+    }
+
+    private List<StreamShards> earlierWrites(String name) throws IOException {
+        List<NodeInfo> responsive =
+                inventory.nodes().stream().filter(node -> node.health().isResponsive()).toList();
+        return RangeListing.of(inventory, responsive, FileStreamIds.ofName(name)).streams();
+    }
+
+    private StorageClass writableClass() throws IOException {
+        IngestException failure = null;
+        for (StorageClass named : FileStreamIds.CLASSES) {
+            try {
+                StorageClass storageClass = PlacedChunkDirectory.fit(cluster, named, nodesMin);
+                writer.requireWritable(storageClass);
+                return storageClass;
+            } catch (IngestException e) {
+                failure = failure == null || named.isStandard() ? e : failure;
+            }
+        }
+        throw new IOException(
+                "cannot write the log's backup, because no storage class fits the cluster. Start or"
+                        + " add disks. "
+                        + Objects.requireNonNull(failure).getMessage(),
+                failure);
+    }
+
+    private StreamManifest store(
+            String name, StorageClass storageClass, StreamId stream, byte[] content)
+            throws IOException {
+        try {
+            return FileStream.write(writer, name, storageClass, stream, content);
+        } catch (IngestException e) {
+            if (e.kind() != IngestException.Kind.KEY) { // That fails before the first shard.
+                var _ = abandon(stream);
+            }
+            throw e;
+        }
+    }
+
+    private ObjectReply commit(
+            String name,
+            StorageClass storageClass,
+            StreamManifest stream,
+            WriteCondition condition) {
+        // The stream id serves as the ETag: it is unique, and a listing returns it.
+        var version =
+                new ObjectVersion(
+                        new ObjectIdentity(
+                                new VersionId(UUID.randomUUID()), System.currentTimeMillis()),
+                        ObjectContent.withoutParts(
+                                stream.stream().toString(),
+                                Map.of(),
+                                new ObjectBody.Streamed(List.of(stream))),
+                        ObjectAttributes.DEFAULT.withStorageClass(storageClass.name()));
+        return metadata.execute(
+                new CommitObject(commandId(), SystemBucket.ID, name, version, condition)
+                        .withOrigin(ORIGIN));
+    }
+
+    /** Has the stream's shards deleted, unless it was committed. If this fails, its lease ends. */
+    private CompletableFuture<?> abandon(StreamId stream) {
+        return log.append(new StreamAbandoned(stream, System.currentTimeMillis()));
+    }
+
+    /** Erases one version, or all of them. Returns false if there was none. */
+    private boolean erase(String name, @Nullable ExactVersion version) throws IOException {
+        ObjectReply reply =
+                metadata.execute(
+                        new EraseObject(
+                                commandId(),
+                                SystemBucket.ID,
+                                name,
+                                version,
+                                REQUESTER,
+                                false,
+                                ORIGIN));
+        if (reply instanceof ObjectRejected rejected
+                && rejected.reason() != Rejection.NO_SUCH_KEY
+                && rejected.reason() != Rejection.NO_SUCH_VERSION) {
+            throw new IOException("cannot delete " + name + ": " + rejected.detail());
+        }
+        return !(reply instanceof ObjectRejected);
+    }
+
+    private <T> List<T> objects(String prefix, Function<ListedObject, T> field) {
+        List<T> objects = new ArrayList<>();
+        ListQuery query = new ListQuery(SystemBucket.ID, prefix, "", "", ListQuery.KEYS_MAX);
+        while (true) {
+            ObjectPage page = metadata.list(query);
+            page.entries().forEach(object -> objects.add(field.apply(object)));
+            if (!page.truncated()) {
+                return objects;
+            }
+            query = query.page(page.nextStartAfter(), ListQuery.KEYS_MAX);
+        }
+    }
+
+    private Set<StreamId> streams(String prefix) {
+        return new HashSet<>(objects(prefix, object -> StreamId.parse(object.etag())));
+    }
+
+    private Optional<ObjectRow> row(String name) {
+        return metadata.object(SystemBucket.ID, name);
+    }
+
+    private static StreamManifest manifest(ObjectRow row) {
+        return ((ObjectBody.Streamed) row.version().body()).streams().getFirst();
+    }
+
+    private static CommandId commandId() {
+        return new CommandId(UUID.randomUUID());
+    }
+
+    /** Reports the operating errors of the metadata, the log and the data path as IOException. */
+    private static <T> T call(String action, Call<T> call) throws IOException {
+        try {
+            return call.run();
+        } catch (MetadataUnavailableException | LogUnavailableException | IngestException e) {
+            throw new IOException(
+                    "cannot %s in the cluster's backup: %s".formatted(action, e.getMessage()), e);
+        }
+    }
+}

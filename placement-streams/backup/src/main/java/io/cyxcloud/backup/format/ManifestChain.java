@@ -1,0 +1,144 @@
+package io.cyxcloud.backup.format;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.backup.format.core.StepManifest;
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.ContainerFile;
+import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.shardstore.hash.Blake3;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The hash-linked manifests of an export. Each step is verified when it is read. Not thread-safe.
+ */
+public final class ManifestChain {
+
+    private static final Pattern MANIFEST = Pattern.compile("\\d{10}\\.json");
+
+    private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.forEvents(LoggedRecord.class);
+
+    /**
+     * A manifest and its digest.
+     *
+     * @param digest the BLAKE3 of the manifest file, in hex
+     */
+    public record Link(StepManifest manifest, String digest) {}
+
+    private final BackupStore archive;
+
+    public ManifestChain(BackupStore archive) {
+        this.archive = archive;
+    }
+
+    /** Returns the numbers of the existing steps, in ascending order. */
+    public List<Long> numbers() throws IOException {
+        return archive.list("").stream()
+                .filter(name -> MANIFEST.matcher(name).matches())
+                .map(ManifestChain::number)
+                .toList();
+    }
+
+    /** Returns the step with the highest number. */
+    public Optional<Link> last() throws IOException {
+        List<Long> numbers = numbers();
+        return numbers.isEmpty() ? Optional.empty() : Optional.of(read(numbers.getLast()));
+    }
+
+    static long number(String name) {
+        return Long.parseLong(name.split("[-.]", 2)[0]);
+    }
+
+    /**
+     * Reads a step's manifest.
+     *
+     * @throws OperatorException if it is missing, damaged, or in an unsupported format
+     */
+    public Link read(long number) throws IOException {
+        String name = StepManifest.manifestName(number);
+        byte[] content =
+                archive.find(name)
+                        .orElseThrow(() -> new OperatorException(name + " is missing: " + archive));
+        try {
+            JsonNode json = Json.MAPPER.readTree(content);
+            if (!json.path("format").isInt()) {
+                throw new OperatorException(name + " is damaged: it has no format version");
+            }
+            requireFormat(archive, json.path("format").asInt());
+            StepManifest manifest =
+                    Json.MAPPER
+                            .reader()
+                            .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                            .treeToValue(json, StepManifest.class);
+            if (manifest.number() != number) {
+                throw new OperatorException(
+                        name + " is damaged: it describes step " + manifest.number());
+            }
+            return new Link(manifest, digest(content));
+        } catch (JsonProcessingException e) {
+            throw new OperatorException(name + " is damaged: " + e.getOriginalMessage(), e);
+        }
+    }
+
+    /**
+     * Reads a step's records.
+     *
+     * @throws OperatorException if its file is missing or damaged
+     */
+    public List<LoggedRecord> records(StepManifest manifest) throws IOException {
+        byte[] content =
+                archive.find(manifest.file())
+                        .orElseThrow(() ->
+                                new OperatorException(manifest.file() + " is missing: " + archive));
+        if (!digest(content).equals(manifest.blake3())) {
+            throw new OperatorException(
+                    manifest.file() + " is damaged: its digest does not match the manifest");
+        }
+        List<LoggedRecord> records = new ArrayList<>();
+        ContainerFile.read(content, CODEC, records::add);
+        return records;
+    }
+
+    /**
+     * Appends a manifest. Its records file must already be written.
+     *
+     * @throws OperatorException if another export has written the same step
+     */
+    public Link add(StepManifest manifest) throws IOException {
+        byte[] content = Json.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(manifest);
+        String name = StepManifest.manifestName(manifest.number());
+        // an existing manifest may be our own, from an attempt whose response was lost
+        if (!archive.create(name, content)
+                && !archive.find(name)
+                        .filter(existing -> Arrays.equals(existing, content))
+                        .isPresent()) {
+            throw new OperatorException(
+                    archive + ": another export writes to this location; stop one of them");
+        }
+        return new Link(manifest, digest(content));
+    }
+
+    static void requireFormat(BackupStore archive, int format) {
+        if (format != StepManifest.FORMAT) {
+            throw new OperatorException(
+                    "%s has export format %d, but this version of CyxCloud reads only format %d. No data was changed. Recover it with the version that wrote it, and write new exports to an empty location."
+                            .formatted(archive, format, StepManifest.FORMAT));
+        }
+    }
+
+    static String digest(byte[] content) {
+        return Blake3.hash(content).toHex();
+    }
+
+    boolean exists(long number) throws IOException {
+        return !archive.list(StepManifest.manifestName(number)).isEmpty();
+    }
+}

@@ -1,0 +1,197 @@
+package io.cyxcloud.backup.purge;
+
+import io.cyxcloud.backup.checkpoint.Checkpointer;
+import io.cyxcloud.backup.purge.core.RemnantReport;
+import io.cyxcloud.events.purge.PurgeEvent.InstanceReported;
+import io.cyxcloud.events.purge.PurgeEvent.PurgeFinished;
+import io.cyxcloud.events.purge.PurgeEvent.StorePurgeRequested;
+import io.cyxcloud.events.purge.PurgeState;
+import io.cyxcloud.ingest.pack.PackStore;
+import io.cyxcloud.placement.api.query.MetadataResponse.ErasuresResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One purge. It removes from every disk all object data that could no longer be read when it began,
+ * and so completes all erasures that were pending then.
+ *
+ * <p>It stores no progress. Every stage can be repeated, and an erasure stays pending until the
+ * last one, so the next leader simply begins again. Confined to the leader's thread.
+ */
+final class Purge implements AutoCloseable {
+    private enum Stage {
+        /** The object partitions drop the rows that have left the history window. */
+        HISTORY,
+        /** Packs are compacted, and nodes delete shards. Relocations precede the checkpoints. */
+        SHARDS,
+        /** Two new checkpoints replace the log and all earlier backup files. */
+        LOG,
+        /** The brokers delete their segment files. */
+        SEGMENTS,
+        /** Every metadata instance rewrites its stores. */
+        STORES,
+        /** Nodes delete the replaced backup files, and any pack that was written late. */
+        FILES,
+        /** The object partitions drop the completed erasures. */
+        COMPLETION,
+        DONE
+    }
+
+    private static final List<Stage> STAGES = List.of(Stage.values());
+
+    private final PurgeContext context;
+    private final StorePurgeAgent agent;
+    private final Consumer<String> progress;
+    private final long requestOffset;
+    private final List<ErasuresResponse> erasures;
+    private final long beganNs = System.nanoTime();
+    private Stage stage = Stage.HISTORY;
+    private long purgeMs;
+    private long storeRequestOffset;
+    private @Nullable RemnantWait remnants;
+    private @Nullable SegmentRemoval segments;
+
+    /**
+     * Begins a purge.
+     *
+     * @param progress receives the cause of a wait that blocks
+     * @param requestOffset the latest operator's request; -1 for none
+     * @param erasures the pending erasures, by object partition
+     */
+    Purge(
+            PurgeContext context,
+            StorePurgeAgent agent,
+            Consumer<String> progress,
+            long requestOffset,
+            List<ErasuresResponse> erasures) {
+        this.context = context;
+        this.agent = agent;
+        this.progress = progress;
+        this.requestOffset = requestOffset;
+        this.erasures = erasures;
+    }
+
+    /**
+     * Does as much as it can, and returns what it waits for, or empty when it is complete. Call it
+     * again after an exception.
+     */
+    Optional<String> advance(Checkpointer leader) throws IOException, InterruptedException {
+        while (stage != Stage.DONE) {
+            Optional<String> waitingFor =
+                    switch (stage) {
+                        case HISTORY -> dropExpiredHistory();
+                        case SHARDS -> awaitShards(leader);
+                        case LOG -> replaceLog(leader);
+                        case SEGMENTS -> awaitSegments();
+                        case STORES -> awaitStores();
+                        case FILES ->
+                                System.nanoTime() - beganNs < PackStore.HOLD_MAX.toNanos()
+                                        ? Optional.of("packs that are still being written")
+                                        : awaitShards(leader);
+                        case COMPLETION -> complete();
+                        case DONE -> Optional.empty();
+                    };
+            if (waitingFor.isPresent()) {
+                return waitingFor;
+            }
+            stage = STAGES.get(STAGES.indexOf(stage) + 1);
+        }
+        return Optional.empty();
+    }
+
+    long requestOffset() {
+        return requestOffset;
+    }
+
+    @Override
+    public void close() {
+        if (segments != null) {
+            segments.close();
+            segments = null;
+        }
+    }
+
+    private Optional<String> dropExpiredHistory() throws InterruptedException {
+        var _ = context.advance();
+        List<ErasuresResponse> partitions = context.pending(true);
+        purgeMs = partitions.stream().mapToLong(ErasuresResponse::logMs).max().orElseThrow();
+        return waitIf(
+                partitions.stream().anyMatch(ErasuresResponse::hasExpiredHistory),
+                "expired history to be dropped");
+    }
+
+    private Optional<String> awaitShards(Checkpointer leader)
+            throws IOException, InterruptedException {
+        if (remnants == null) {
+            remnants = new RemnantWait(context, purgeMs);
+        }
+        Optional<String> waitingFor = remnants.poll(leader);
+        if (waitingFor.isEmpty()) {
+            remnants = null;
+        }
+        return waitingFor;
+    }
+
+    private Optional<String> replaceLog(Checkpointer leader)
+            throws IOException, InterruptedException {
+        close();
+        progress.accept("two new checkpoints, and the truncation of the log");
+        SegmentRemoval removal = new SegmentRemoval(context);
+        segments = removal;
+        try {
+            removal.truncate(leader);
+            storeRequestOffset = PurgeContext.append(context.log(), new StorePurgeRequested());
+        } catch (IOException | RuntimeException e) {
+            close();
+            throw e;
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> awaitSegments() throws InterruptedException {
+        SegmentRemoval removal = Objects.requireNonNull(segments);
+        return switch (removal.poll()) {
+            case WAITING -> Optional.of(removal.waitingFor());
+            case UNCONFIRMED -> {
+                stage = Stage.LOG;
+                yield Optional.of(removal.waitingFor() + "; trying again");
+            }
+            case DONE -> {
+                close();
+                yield Optional.empty();
+            }
+        };
+    }
+
+    private Optional<String> awaitStores() {
+        PurgeState state = agent.state();
+        if (state == null
+                || state.storeRequestOffset() < storeRequestOffset
+                || !agent.isListedIn(state)) {
+            return Optional.of("the metadata instances to purge their stores");
+        }
+        List<InstanceReported> unpurged = state.unpurged(storeRequestOffset);
+        return waitIf(!unpurged.isEmpty(), RemnantReport.describeInstances(unpurged));
+    }
+
+    private Optional<String> complete() throws InterruptedException {
+        var _ = context.advance(_ -> 0, p -> erasures.get(p).lastOffset());
+        List<ErasuresResponse> left = context.pending(false);
+        if (IntStream.range(0, left.size())
+                .anyMatch(p -> left.get(p).hasPendingUpTo(erasures.get(p).lastOffset()))) {
+            return Optional.of("the completion to be recorded");
+        }
+        long count = erasures.stream().mapToLong(ErasuresResponse::count).sum();
+        var _ = PurgeContext.append(context.log(), new PurgeFinished(requestOffset, count));
+        return Optional.empty();
+    }
+
+    private static Optional<String> waitIf(boolean condition, String waitingFor) {
+        return condition ? Optional.of(waitingFor) : Optional.empty();
+    }
+}

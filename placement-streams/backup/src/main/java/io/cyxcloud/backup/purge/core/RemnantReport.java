@@ -1,0 +1,110 @@
+package io.cyxcloud.backup.purge.core;
+
+import io.cyxcloud.events.purge.PurgeEvent.InstanceReported;
+import io.cyxcloud.events.value.AdminStateKind;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.placement.api.query.Remnant;
+import io.cyxcloud.placement.api.query.RemnantKind;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Describes the streams and instances that a purge waits for. */
+public final class RemnantReport {
+    private static final int NODES_SHOWN_MAX = 5;
+
+    private RemnantReport() {}
+
+    /**
+     * Returns whether a purge waits for the remnant. It does not for nodes that an operator has
+     * removed, which never confirm a deletion.
+     */
+    public static boolean isAwaited(Remnant remnant, ClusterMap map) {
+        return remnant.kind() != RemnantKind.DELETING
+                || remnant.nodes().stream().anyMatch(node -> !isRemoved(node, map));
+    }
+
+    /** Returns one line, to follow the words "waiting for". */
+    public static String describe(Collection<Remnant> remnants, ClusterMap map) {
+        Map<RemnantKind, List<Remnant>> byKind = new EnumMap<>(RemnantKind.class);
+        remnants.forEach(
+                one -> byKind.computeIfAbsent(one.kind(), _ -> new ArrayList<>()).add(one));
+        return byKind.entrySet().stream()
+                .map(kind -> describe(kind.getKey(), kind.getValue(), map))
+                .collect(Collectors.joining("; "));
+    }
+
+    private static String describe(RemnantKind kind, List<Remnant> remnants, ClusterMap map) {
+        int count = remnants.size();
+        return switch (kind) {
+            case LEASED ->
+                    "the leases of uncommitted writes (%d) to end, by %s"
+                            .formatted(
+                                    count,
+                                    Instant.ofEpochMilli(
+                                            remnants.stream()
+                                                    .mapToLong(Remnant::untilMs)
+                                                    .max()
+                                                    .orElseThrow()));
+            case SHARED ->
+                    "a gateway's packer to move the other objects out of packs (%d)"
+                            .formatted(count);
+            case RETAINED -> "the release of unused streams (%d)".formatted(count);
+            case DELETING -> "shards to be deleted on " + nodes(remnants, map);
+        };
+    }
+
+    /** Like {@link #describe(Collection, ClusterMap)}, for instances that have yet to purge. */
+    public static String describeInstances(List<InstanceReported> instances) {
+        List<String> names =
+                instances.stream().map(one -> InstanceNames.shown(one.name())).toList();
+        List<String> obstacles =
+                instances.stream()
+                        .map(InstanceReported::obstacle)
+                        .filter(one -> !one.isEmpty())
+                        .toList();
+        return String.join(", ", names)
+                + " to purge the state stores"
+                + (obstacles.isEmpty()
+                        ? " ('cyxcloud purges --forget' skips an instance whose disk is gone)"
+                        : ": " + String.join("; ", obstacles));
+    }
+
+    /** Lists the nodes that are down first, because they are the ones that need an operator. */
+    private static String nodes(List<Remnant> remnants, ClusterMap map) {
+        List<NodeId> nodes =
+                remnants.stream()
+                        .flatMap(one -> one.nodes().stream())
+                        .distinct()
+                        .filter(node -> !isRemoved(node, map))
+                        .sorted(
+                                Comparator.comparing((NodeId node) -> isUp(node, map))
+                                        .thenComparing(Comparator.naturalOrder()))
+                        .toList();
+        String shown =
+                nodes.stream()
+                        .limit(NODES_SHOWN_MAX)
+                        .map(node -> isUp(node, map) ? node.value() : node.value() + " (down)")
+                        .collect(Collectors.joining(", "));
+        return nodes.size() > NODES_SHOWN_MAX
+                ? "%s and %d more disks".formatted(shown, nodes.size() - NODES_SHOWN_MAX)
+                : shown;
+    }
+
+    private static boolean isUp(NodeId node, ClusterMap map) {
+        return map.node(node).filter(info -> info.health().isResponsive()).isPresent();
+    }
+
+    /** An empty map has not been read yet. */
+    private static boolean isRemoved(NodeId node, ClusterMap map) {
+        return map.node(node)
+                .map(info -> info.hasAdminState(AdminStateKind.REMOVED))
+                .orElse(!map.nodes().isEmpty());
+    }
+}

@@ -1,0 +1,175 @@
+package io.cyxcloud.backup.restore;
+
+import io.cyxcloud.backup.archive.FileArchive;
+import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.format.Offsets;
+import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.events.integrity.BindingEvent;
+import io.cyxcloud.events.integrity.IntegrityEvent;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.TopicPrefix;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.log.AdminFutures;
+import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.runtime.log.TopicDefinition;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Rebuilds a log on new, empty brokers, from the cluster's backup or from an export. The result has
+ * the original offsets, complete changelogs and a higher generation, so metadata instances discard
+ * their stores and fold only the records after the checkpoint. Blocking and not thread-safe.
+ */
+public final class LogRestore {
+    /** The records of a plan, and any that continue it. */
+    public interface Records {
+        /** Passes them to the sink, in offset order within each partition. */
+        void read(Consumer<LoggedRecord> sink) throws IOException;
+    }
+
+    private final CyxConfig.Kafka config;
+    private final KafkaAccess kafka;
+    private final Consumer<String> progress;
+
+    /**
+     * Prepares a restore.
+     *
+     * @param progress receives a line for each phase, and every few seconds
+     */
+    public LogRestore(CyxConfig.Kafka config, Consumer<String> progress) {
+        this.config = config;
+        this.kafka = BrokerLink.access(config);
+        this.progress = progress;
+    }
+
+    /**
+     * Writes the log. No backup is changed.
+     *
+     * @param backups all of the cluster's known backups, whose logs the new one replaces
+     * @throws OperatorException if the brokers already have a log. A restore that fails after it
+     *     has begun to write cannot be resumed, and no role starts on its remains.
+     */
+    public void run(RestorePlan plan, Records records, List<BackupStore> backups)
+            throws IOException, InterruptedException {
+        long generation = 1;
+        Map<TopicPartition, Long> starts = new HashMap<>(plan.startOffsets());
+        for (BackupStore root : backups) {
+            for (LogId replaced : LogBackup.logs(root)) {
+                generation = Math.max(generation, replaced.generation() + 1);
+            }
+            // The access log is not restored, but must continue after its archived records.
+            for (int p = 0; p < partitionCounts(plan).getOrDefault(Topics.ACCESS_LOG, 0); p++) {
+                long end = new FileArchive(root).end(Topics.ACCESS_LOG.baseName(), p);
+                starts.merge(new TopicPartition(Topics.ACCESS_LOG.name(), p), end, Math::max);
+            }
+        }
+        try (Admin admin = Admin.create(kafka.with(Map.of("client.id", "cyxcloud-restore")))) {
+            RestoreTarget target = new RestoreTarget(admin, config);
+            target.begin(partitionCounts(plan));
+            try {
+                write(admin, plan, starts, records);
+                restoreGroupOffsets(admin, plan);
+                startGeneration(generation, plan.backup().id());
+                target.finish();
+
+            } catch (IOException | OperatorException | LogUnavailableException | KafkaException e) {
+                throw new OperatorException(
+                        "the restore failed: %s. To try again: %s"
+                                .formatted(e.getMessage(), TopicDefinition.RETRY_IMPORT_ADVICE),
+                        e);
+            }
+        }
+    }
+
+    private void write(
+            Admin admin, RestorePlan plan, Map<TopicPartition, Long> starts, Records records)
+            throws IOException, InterruptedException {
+        try (LogWriter writer = new LogWriter(kafka, admin, progress)) {
+            writer.startAt(starts);
+            progress.accept(
+                    "restoring %,d records and %,d rows"
+                            .formatted(plan.recordCount(), plan.rowCount()));
+            records.read(writer::append);
+            writer.endAt(Offsets.byPartition(plan.endOffsets()));
+            writer.writeChangelogs(plan, plan.stores(), config.replicationFactor(), true);
+            writer.finish();
+        }
+    }
+
+    /** Consumers continue where they were at the checkpoint, and may repeat later work. */
+    private static void restoreGroupOffsets(Admin admin, RestorePlan plan)
+            throws InterruptedException {
+        if (plan.checkpoint() == null) {
+            return;
+        }
+        Map<TopicPartition, Long> ends = Offsets.byPartition(plan.endOffsets());
+        for (var group : plan.checkpoint().groupOffsets().entrySet()) {
+            Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+            Offsets.byPartition(group.getValue())
+                    .forEach((partition, offset) -> {
+                        // A consumer before the start reads on from the archive.
+                        if (offset >= 0 && ends.containsKey(partition)) {
+                            long end = ends.get(partition);
+                            offsets.put(partition, new OffsetAndMetadata(Math.min(offset, end)));
+                        }
+                    });
+            if (!offsets.isEmpty()) {
+                AdminFutures.get(
+                        admin.alterConsumerGroupOffsets(TopicPrefix.add(group.getKey()), offsets)
+                                .all());
+            }
+        }
+    }
+
+    private void startGeneration(long generation, LogId source) throws InterruptedException {
+        try (BrokerLink broker = new BrokerLink(config)) {
+            var _ = broker.createTopics(); // those that are not backed up
+        }
+        long nowMs = System.currentTimeMillis();
+        byte[] key = RecordKeys.ofText("restore");
+        var started = new IntegrityEvent.ReconcileStarted(generation, nowMs);
+        var finished = new IntegrityEvent.ReconcileFinished(generation, nowMs);
+        LogWriter.appendEvents(kafka, Topics.LOG_INTEGRITY, List.of(started, finished), _ -> key);
+        var restored = new BindingEvent.LogRestored(source.cluster());
+        LogWriter.appendEvents(kafka, Topics.LOG_BINDINGS, List.of(restored), _ -> key);
+    }
+
+    /**
+     * Topics that are not backed up get the count of the restored topics that they are read with.
+     */
+    private static Map<Topic<?>, Integer> partitionCounts(RestorePlan plan) {
+        Map<String, List<Long>> unknown = new HashMap<>(plan.endOffsets());
+        Map<Topic<?>, Integer> counts = new HashMap<>();
+        for (Topic<?> topic : Topics.ALL) {
+            List<Long> ends = unknown.remove(topic.baseName());
+            if (ends == null && topic.partitioning() != Topic.Partitioning.ONE) {
+                boolean byObject = topic.partitioning() == Topic.Partitioning.OBJECTS;
+                Topic<?> like = byObject ? Topics.OBJECT_COMMANDS : Topics.PLACEMENTS;
+                ends = plan.endOffsets().get(like.baseName());
+            }
+            if (ends != null) {
+                counts.put(topic, ends.size());
+            }
+        }
+        if (!unknown.isEmpty()) {
+            throw new OperatorException(
+                    "unknown topics %s: this version of cyxcloud is older than the log"
+                            .formatted(unknown.keySet()));
+        }
+        return counts;
+    }
+}

@@ -1,0 +1,167 @@
+package io.cyxcloud.backup.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.ingest.DataPath;
+import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.api.ChunkTarget;
+import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.ingest.shards.DataPathLog;
+import io.cyxcloud.ingest.shards.ShardTransport;
+import io.cyxcloud.shardstore.hash.Blake3;
+import io.cyxcloud.shardstore.protocol.ShardException;
+import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.shardstore.protocol.ShardPage;
+import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.IntStream;
+
+/** Fourteen storage nodes in memory, which can be down or hold corrupt shards. */
+final class MemoryNodes implements ShardInventory, ShardTransport, ChunkDirectory {
+    private static final int PAGE_SHARDS_MAX = 3;
+
+    final List<NodeInfo> nodes = IntStream.range(0, 14).mapToObj(MemoryNodes::node).toList();
+    final Set<NodeInfo> down = ConcurrentHashMap.newKeySet();
+    final Set<NodeInfo> corrupt = ConcurrentHashMap.newKeySet();
+    final Set<StreamId> read = ConcurrentHashMap.newKeySet();
+    private final Map<NodeInfo, NavigableMap<ShardId, byte[]>> shards = new ConcurrentHashMap<>();
+
+    private static NodeInfo node(int index) {
+        return new NodeInfo(
+                new NodeId("n%02d".formatted(index)),
+                new NodeLocation("dc", "rack"),
+                new NodeEndpoint("none", 1),
+                1,
+                NodeHealth.HEALTHY);
+    }
+
+    /** Writes a file as {@link ClusterFiles} does. Shard i goes to node i. */
+    StreamId write(KeyRing keys, String name, StorageClass storageClass, byte[] content)
+            throws IOException {
+        StreamId stream =
+                FileStreamIds.of(name, storageClass, UUID.randomUUID().getLeastSignificantBits());
+        var path = new DataPath(FileStream.INGEST, this, this, keys, DataPathLog.none(), "test");
+        var _ = FileStream.write(path.writer(), name, storageClass, stream, content);
+        ShardId last = new ShardId(new ChunkId(stream, 0), storageClass.scheme().totalShards() - 1);
+        assertThat(shards(last.index())).containsKey(last);
+        return stream;
+    }
+
+    NavigableMap<ShardId, byte[]> shards(int node) {
+        return shards(nodes.get(node));
+    }
+
+    private NavigableMap<ShardId, byte[]> shards(NodeInfo node) {
+        return shards.computeIfAbsent(node, _ -> new ConcurrentSkipListMap<>(ShardRange.ORDER));
+    }
+
+    /** Removes the stream's shards from the first nodes. */
+    void lose(StreamId stream, int count) {
+        for (int node = 0; node < count; node++) {
+            shards(node).keySet().removeIf(shard -> shard.chunk().stream().equals(stream));
+        }
+    }
+
+    @Override
+    public List<NodeInfo> nodes() {
+        return nodes;
+    }
+
+    @Override
+    public CompletableFuture<ShardPage> list(NodeInfo node, ShardRange range) {
+        if (down.contains(node)) {
+            return failure(ShardFailure.UNAVAILABLE);
+        }
+        List<ShardPage.Entry> all =
+                shards(node).entrySet().stream()
+                        .filter(shard -> range.contains(shard.getKey()))
+                        .map(shard -> new ShardPage.Entry(shard.getKey(), stat(shard.getValue())))
+                        .toList();
+        int count = Math.min(PAGE_SHARDS_MAX, all.size());
+        return CompletableFuture.completedFuture(
+                new ShardPage(all.subList(0, count), count < all.size()));
+    }
+
+    @Override
+    public ShardTransport transport() {
+        return this;
+    }
+
+    @Override
+    public CompletableFuture<Void> put(NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
+        shards(node).put(id, ByteBufUtil.getBytes(payload));
+        payload.release();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<ByteBuf> get(NodeInfo node, ShardId id, int offset, int lengthBytes) {
+        read.add(id.chunk().stream());
+        return find(node, id)
+                .thenApply(bytes ->
+                        Unpooled.directBuffer(lengthBytes).writeBytes(bytes, offset, lengthBytes));
+    }
+
+    @Override
+    public CompletableFuture<ShardStat> stat(NodeInfo node, ShardId id) {
+        return find(node, id).thenApply(MemoryNodes::stat);
+    }
+
+    private static ShardStat stat(byte[] bytes) {
+        return new ShardStat(bytes.length, Blake3.hash(bytes));
+    }
+
+    private CompletableFuture<byte[]> find(NodeInfo node, ShardId id) {
+        byte[] bytes = shards(node).get(id);
+        if (down.contains(node)) {
+            return failure(ShardFailure.UNAVAILABLE);
+        }
+        if (bytes == null || corrupt.contains(node)) {
+            return failure(bytes == null ? ShardFailure.NOT_FOUND : ShardFailure.CORRUPT);
+        }
+        return CompletableFuture.completedFuture(bytes);
+    }
+
+    private static <T> CompletableFuture<T> failure(ShardFailure failure) {
+        return CompletableFuture.failedFuture(new ShardException(failure, "simulated"));
+    }
+
+    @Override
+    public ChunkTarget choose(ChunkId chunk, StorageClass storageClass) {
+        return new ChunkTarget(1, nodes.subList(0, storageClass.scheme().totalShards()), List.of());
+    }
+
+    @Override
+    public List<ChunkLocation> locate(StreamId stream, int firstChunk, int chunkCount) {
+        return List.of();
+    }
+
+    @Override
+    public Optional<NodeInfo> node(NodeId id) {
+        return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
+    }
+}

@@ -1,0 +1,9 @@
+package io.cyxcloud.placement.api.query;
+
+/** The partitioned metadata tables. */
+public enum MetadataTable {
+    BUCKETS,
+    OBJECTS,
+    CHUNKS,
+    IDENTITY
+}

@@ -1,0 +1,17 @@
+package io.cyxcloud.placement.api.query;
+
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.StreamId;
+import java.util.List;
+
+/**
+ * A stream that may hold bytes which can no longer be read.
+ *
+ * @param untilMs log time at which the lease or the retention ends, Unix ms; 0 if unknown
+ * @param nodes the nodes that have not confirmed the deletion; empty for the other kinds
+ */
+public record Remnant(StreamId stream, RemnantKind kind, long untilMs, List<NodeId> nodes) {
+    public Remnant {
+        nodes = List.copyOf(nodes);
+    }
+}

@@ -1,0 +1,13 @@
+package io.cyxcloud.placement.api.query;
+
+/** Why a stream with unreadable bytes still exists, in the order that it passes these states. */
+public enum RemnantKind {
+    /** It has uncommitted data whose lease has not ended. */
+    LEASED,
+    /** It is a pack whose other members have not been moved yet. */
+    SHARED,
+    /** Nothing needs it, and it waits for the backup or for garbage collection. */
+    RETAINED,
+    /** Some nodes have not confirmed the deletion of its shards. */
+    DELETING
+}

@@ -1,0 +1,110 @@
+package io.cyxcloud.placement.object;
+
+import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
+
+import io.cyxcloud.events.object.Annotation;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
+import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.object.ObjectIdentity;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.query.StoredVersion;
+import io.cyxcloud.placement.api.row.AnnotationRow;
+import io.cyxcloud.placement.object.core.RestoredVersions;
+import io.cyxcloud.placement.object.core.SharedObjects;
+import io.cyxcloud.placement.runtime.core.Decision;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Completes the commands that restore a key, from a time or a snapshot, with what only the
+ * partition has. Confined to the task's thread.
+ */
+record Restores(VersionTables versions, CloneTables clones) {
+
+    /** Returns the commit that a restore stands for, or else the command itself. */
+    ObjectCommand resolve(ObjectCommand command, long nowMs) {
+        if (command instanceof CommitObject commit && commit.restoredFromMs() > 0) {
+            return commit.withVersion(restored(commit, versions.followRelocation(commit)));
+        }
+        if (!(command instanceof RestoreFromSnapshot restore)) {
+            return command;
+        }
+        CloneTables.Located object = inSnapshot(restore);
+        if (object == null) {
+            return restore;
+        }
+        ObjectVersion past = object.row().version();
+        var identity = new ObjectIdentity(new VersionId(restore.commandId().value()), nowMs);
+        return new CommitObject(
+                        restore.commandId(),
+                        restore.bucket(),
+                        restore.key(),
+                        restored(
+                                restore,
+                                past.withIdentity(identity).withBody(past.body().withLease(0))),
+                        restore.etag() == null
+                                ? new WriteCondition.IfAbsent()
+                                : new WriteCondition.IfEtag(restore.etag()))
+                .withOrigin(restore.origin());
+    }
+
+    private ObjectVersion restored(ObjectCommand.ForKey command, ObjectVersion past) {
+        return RestoredVersions.of(past, versions.current(command.bucket(), command.key()));
+    }
+
+    /** Returns the decision, with the past annotations if it commits a restored version. */
+    Decision<ObjectEvent, ObjectReply> withAnnotations(
+            ObjectCommand sent, Decision<ObjectEvent, ObjectReply> decision) {
+        if (decision.events().isEmpty()
+                || !(decision.events().getFirst() instanceof ObjectCommitted committed)) {
+            return decision;
+        }
+        return switch (sent) {
+            case RestoreFromSnapshot restore ->
+                    SharedObjects.annotated(
+                            decision.reply(),
+                            committed,
+                            clones.annotations(
+                                    Objects.requireNonNull(inSnapshot(restore)), restore.key()));
+            case CommitObject commit when commit.restoredFromMs() > 0 ->
+                    fromHistory(decision.reply(), committed, commit.annotations());
+            default -> decision;
+        };
+    }
+
+    /** A text may have been relocated or rewrapped since the sender listed it. */
+    private Decision<ObjectEvent, ObjectReply> fromHistory(
+            ObjectReply reply, ObjectCommitted committed, List<Annotation> listed) {
+        List<AnnotationRow> originals = new ArrayList<>();
+        for (Annotation one : listed) {
+            StoredVersion text =
+                    versions.findStored(
+                            committed.bucket(),
+                            committed.key(),
+                            new ExactVersion(Annotation.SEQUENCE, one.id()));
+            if (text == null) {
+                return rejected(Rejection.LEASE_EXPIRED, "an annotation has left the history");
+            }
+            originals.add(
+                    new AnnotationRow(committed.version().id(), one, null)
+                            .withText(text.row().version()));
+        }
+        return SharedObjects.annotated(reply, committed, originals);
+    }
+
+    private CloneTables.@Nullable Located inSnapshot(RestoreFromSnapshot restore) {
+        return clones.of(restore.bucket()).find(restore.snapshot()) == null
+                ? null
+                : clones.inherited(restore.snapshot(), restore.key());
+    }
+}

@@ -1,0 +1,110 @@
+package io.cyxcloud.s3.object;
+
+import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.ObjectIdentity;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.object.WriteMethod;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.s3.body.RequestBody;
+import io.cyxcloud.s3.body.Upload;
+import io.cyxcloud.s3.encryption.BodyEncryption;
+import io.cyxcloud.s3.lifecycle.core.LifecycleFormatter;
+import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
+import io.cyxcloud.s3.protocol.core.ObjectNames;
+import io.cyxcloud.s3.protocol.core.Operation;
+import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.ImportHeaders;
+import io.cyxcloud.s3.request.OperationHandler;
+import io.cyxcloud.s3.request.Parameters;
+import io.cyxcloud.s3.request.Reply;
+import io.cyxcloud.s3.request.S3Call;
+import io.cyxcloud.s3.request.S3ErrorMapper;
+import io.cyxcloud.s3.request.VersionParameter;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Handles PutObject. Stores the data first, then commits the object with a single command. */
+public final class PutObject implements OperationHandler {
+    @Override
+    public Reply handle(S3Call call) throws IOException {
+        ObjectNames.checkKey(call.key());
+
+        WriteCondition condition =
+                ImportHeaders.condition(call, Parameters.writeCondition(call.headers()));
+        BodyEncryption key = BodyEncryption.ofNew(call);
+        ObjectAttributes attributes = RequestedAttributes.of(call, key);
+        Backend backend = key.backendForWrite(call, attributes);
+        Upload upload = call.upload();
+        Set<ChecksumAlgorithm> requested = CopySupport.algorithms(call, Set.of());
+        if (upload.algorithm() == null) {
+            requested.forEach(upload::compute);
+        }
+        BucketId bucket = call.bucket();
+        boolean isKnown = upload.lengthBytes() != RequestBody.UNKNOWN_LENGTH;
+        call.reserveQuota(1, isKnown ? upload.lengthBytes() : 0);
+        ObjectBody body =
+                ObjectBodies.store(
+                        backend,
+                        call.placement(attributes.storageClass()),
+                        upload,
+                        upload.lengthBytes());
+        Upload.Digests digests = upload.finish();
+        if (!isKnown) {
+            call.reserveQuota(0, upload.lengthBytes());
+        }
+        ObjectVersion version =
+                new ObjectVersion(
+                        new ObjectIdentity(backend.versionId(), ImportHeaders.modifiedMs(call)),
+                        new ObjectContent(
+                                upload.lengthBytes(),
+                                digests.md5(),
+                                digests.checksums(),
+                                body,
+                                Bytes.EMPTY,
+                                Bytes.EMPTY),
+                        attributes);
+        ObjectReply.ObjectWritten written =
+                S3ErrorMapper.written(
+                        call.execute(
+                                new ObjectCommand.CommitObject(
+                                        backend.commandId(),
+                                        bucket,
+                                        call.key(),
+                                        version,
+                                        condition,
+                                        method(call))));
+        Map<String, String> headers = checksumHeaders(digests.checksums());
+        headers.put("ETag", "\"" + written.etag() + "\"");
+        headers.putAll(key.responseHeaders());
+        headers.putAll(VersionParameter.headerForWrite(written.name()));
+        headers.putAll(LifecycleFormatter.headers(written.expiry()));
+        headers.put("x-amz-checksum-type", "FULL_OBJECT");
+        return new Reply.Empty(200, headers);
+    }
+
+    private static WriteMethod method(S3Call call) {
+        return call.context().operation() == Operation.POST_OBJECT
+                ? WriteMethod.POST
+                : WriteMethod.PUT;
+    }
+
+    /** Converts the computed checksums to response headers. */
+    public static Map<String, String> checksumHeaders(Map<String, String> checksums) {
+        Map<String, String> headers = new TreeMap<>();
+        checksums.forEach((name, value) -> {
+            ChecksumAlgorithm algorithm = ChecksumAlgorithm.ofName(name);
+            if (algorithm != null) {
+                headers.put(algorithm.header(), value);
+            }
+        });
+        return headers;
+    }
+}

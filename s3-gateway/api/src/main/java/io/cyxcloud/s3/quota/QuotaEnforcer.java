@@ -1,0 +1,100 @@
+package io.cyxcloud.s3.quota;
+
+import com.github.benmanes.caffeine.cache.AsyncCache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.cyxcloud.events.identity.IdentityLimits;
+import io.cyxcloud.events.value.Quota;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindStoredSize;
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.client.QuotaDocument;
+import io.cyxcloud.s3.auth.core.Credentials;
+import io.cyxcloud.s3.cache.BucketCache;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Enforces bucket and owner storage quotas. Usage is reloaded after {@link BucketCache#TTL}; until
+ * then, writes through other gateways are not counted. Thread-safe.
+ */
+public final class QuotaEnforcer {
+    private static final int BUCKETS_MAX = 10_000;
+
+    private final Metadata metadata;
+    private final Credentials credentials;
+    private final BucketCache<QuotaHeadroom> byBucket = new BucketCache<>(BUCKETS_MAX);
+    private final AsyncCache<String, QuotaHeadroom> byOwner;
+
+    public QuotaEnforcer(Metadata metadata, Credentials credentials) {
+        this(metadata, credentials, Ticker.systemTicker());
+    }
+
+    QuotaEnforcer(Metadata metadata, Credentials credentials, Ticker ticker) {
+        this.byOwner =
+                Caffeine.newBuilder()
+                        .maximumSize(IdentityLimits.USERS_MAX)
+                        .expireAfterWrite(BucketCache.TTL)
+                        .ticker(ticker)
+                        .executor(Runnable::run)
+                        .buildAsync();
+        this.metadata = metadata;
+        this.credentials = credentials;
+    }
+
+    /**
+     * Counts a write against the quotas of the bucket and its owner.
+     *
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception QuotaExceeded
+     */
+    public void reserve(BucketRow bucket, StoredSize additional) {
+        byBucket.get(bucket, () -> loadHeadroom(bucket)).reserve(additional);
+        reserveForOwner(bucket.owner(), additional);
+    }
+
+    /** Like {@link #reserve}, for a bucket that does not exist yet. */
+    public void reserveForOwner(String owner, StoredSize additional) {
+        Quota ownerQuota = credentials.quota(owner);
+        if (ownerQuota.limitsStorage()) {
+            ownerHeadroom(owner, ownerQuota).reserve(additional);
+        }
+    }
+
+    /**
+     * An owner may have thousands of buckets. Concurrent callers therefore share one load and its
+     * failure, and the TTL starts when the load ends.
+     */
+    private QuotaHeadroom ownerHeadroom(String owner, Quota quota) {
+        CompletableFuture<QuotaHeadroom> own = new CompletableFuture<>();
+        CompletableFuture<QuotaHeadroom> shared = byOwner.asMap().putIfAbsent(owner, own);
+        if (shared == null) {
+            // Loading inside the cache would hold a lock that other owners share.
+            shared = own.completeAsync(() -> loadHeadroom(owner, quota), Runnable::run);
+        }
+        try {
+            return shared.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    private QuotaHeadroom loadHeadroom(BucketRow bucket) {
+        Quota quota = QuotaDocument.read(metadata, bucket.name());
+        StoredSize stored =
+                quota.equals(Quota.NONE)
+                        ? StoredSize.NONE
+                        : metadata.size(List.of(bucket.bucket()));
+        return new QuotaHeadroom("The bucket " + bucket.name(), quota, stored);
+    }
+
+    private QuotaHeadroom loadHeadroom(String owner, Quota quota) {
+        StoredSize stored =
+                metadata.bucketPages(new FindBuckets("", "", owner, FindStoredSize.BUCKETS_MAX))
+                        .map(page -> metadata.size(page.stream().map(BucketRow::bucket).toList()))
+                        .reduce(StoredSize.NONE, StoredSize::plus);
+        return new QuotaHeadroom("All buckets of the owner together", quota, stored);
+    }
+}

@@ -1,0 +1,184 @@
+package io.cyxcloud.s3.request;
+
+import io.cyxcloud.events.object.ObjectCommand.ClaimKey;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
+import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.ForVersion;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.ingest.api.BodySink;
+import io.cyxcloud.placement.api.FoundVersion;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ObjectPage;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.s3.auth.AuthorizedBucket;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a bucket to the source of its migration. The source decides about a key until a client
+ * changes it here. The key is then copied and <i>claimed</i>, and from then on only this cluster
+ * decides.
+ *
+ * <p>Blocking and thread-safe. A source that fails causes ServiceUnavailable, never a missing key.
+ */
+public interface ReadThrough {
+    ReadThrough NONE = (_, _) -> Optional.empty();
+
+    /**
+     * With this header, the root key sees only what this cluster has, and cannot change claimed
+     * keys.
+     */
+    String HEADER = "x-cyx-migration";
+
+    /** The header's value in a read-through, whose writes must end when the bucket is detached. */
+    String BACKFILL = "backfill";
+
+    /** Its value otherwise. */
+    String LOCAL = "local";
+
+    /** The source of one bucket. */
+    interface Source {
+        /** The stream in the body of an object that must be {@link #read} from the source. */
+        StreamId REMOTE = new StreamId(new UUID(0, 0));
+
+        /** Returns whether the migration has copied every key. */
+        boolean isCopied();
+
+        /** Returns a key's current object, without copying it. */
+        FoundVersion find(String key);
+
+        /** Writes a range of a {@link #REMOTE} object to a sink. */
+        void read(String key, ObjectVersion version, long offset, long length, BodySink sink)
+                throws IOException;
+
+        /** Returns a page of the keys of both sides. */
+        ObjectPage list(ListQuery query);
+
+        /** Copies all versions of a key, unless it is claimed. */
+        void pull(String key);
+    }
+
+    /** Returns a bucket's source, if it reads through to one. */
+    Optional<Source> source(Metadata metadata, BucketRow bucket);
+
+    /** Returns the source that applies to a request's own bucket. */
+    static Optional<Source> of(S3Call call) {
+        return of(call, Objects.requireNonNull(call.target()));
+    }
+
+    /** Returns the source that applies to a bucket in a request. */
+    static Optional<Source> of(S3Call call, AuthorizedBucket bucket) {
+        return isMigration(call) || bucket.isSnapshot()
+                ? Optional.empty()
+                : call.backend().readThrough().source(call.backend().metadata(), bucket.row());
+    }
+
+    /** Pulls the request's own key. */
+    static void pull(S3Call call) {
+        if (of(call).isPresent()) {
+            pull(
+                    call,
+                    Objects.requireNonNull(call.target()),
+                    call.key(),
+                    VersionParameter.of(call.query()));
+        }
+    }
+
+    /**
+     * Copies a key that a request is about to look up, or throws AccessDenied. Permissions that
+     * depend on the object are evaluated first, on the named version if it is here, or else on the
+     * source's current object. A missing object counts as private and untagged.
+     */
+    static void pull(
+            S3Call call, AuthorizedBucket bucket, String key, @Nullable VersionName version) {
+        Metadata metadata = call.backend().metadata();
+        Source source = of(call, bucket).orElse(null);
+        if (source == null || metadata.isClaimed(bucket.id(), key)) {
+            return;
+        }
+        if (bucket.awaitsLookup() && (call.isAnonymous() || !call.caller().root())) {
+            ObjectRow named =
+                    version == null ? null : metadata.find(bucket.id(), key, version).row();
+            ObjectRow row = named == null ? source.find(key).row() : named;
+            if (row == null && version == null) {
+                // The key may have versions behind a delete marker.
+                S3Exception missing =
+                        call.maskNotFound(S3Error.NO_SUCH_KEY.failure(), bucket.row().name(), key);
+                if (missing.error() == S3Error.ACCESS_DENIED) {
+                    throw missing;
+                }
+            }
+            bucket.authorizeFound(
+                    row == null ? null : row.version().attributes().acl(),
+                    row == null ? Map.of() : row.version().attributes().tags());
+        }
+        source.pull(key);
+    }
+
+    /** Returns whether a migration sent the request, or throws if its header is not acceptable. */
+    static boolean isMigration(S3Call call) {
+        String value = call.headers().first(HEADER);
+        if (value != null && !call.caller().root()) {
+            throw S3Error.ACCESS_DENIED.failure("Only the root key may use " + HEADER + ".");
+        }
+        if (value != null && !value.equals(LOCAL) && !value.equals(BACKFILL)) {
+            throw Parameters.invalid(HEADER, value, "Expected local or backfill.");
+        }
+        return value != null;
+    }
+
+    /**
+     * Must precede each command of a request. It claims the key, or keeps a migration from undoing
+     * a client's change.
+     */
+    static void beforeWrite(S3Call call, ForKey command) {
+        if (!(command instanceof CommitObject
+                || command instanceof CompleteUpload
+                || command instanceof ForVersion)) {
+            return;
+        }
+        Backend backend = call.backend();
+        Metadata metadata = backend.metadata();
+        Supplier<Optional<Source>> source =
+                () ->
+                        metadata.resolve(call.bucketName())
+                                .flatMap(row -> backend.readThrough().source(metadata, row));
+        if (!isMigration(call)) {
+            source.get().ifPresent(found -> claim(backend, found, command));
+        } else if ((BACKFILL.equals(call.headers().first(HEADER)) && source.get().isEmpty())
+                // The partition itself rejects an import of a claimed key.
+                || (!ImportHeaders.areGiven(call.headers())
+                        && metadata.isClaimed(command.bucket(), command.key()))) {
+            throw S3Error.PRECONDITION_FAILED.failure(
+                    "The key no longer follows the migration's source.");
+        }
+    }
+
+    /** Makes this cluster responsible for the key of a command. */
+    static void claim(Backend backend, Source source, ForKey command) {
+        if (!backend.metadata().isClaimed(command.bucket(), command.key())) {
+            source.pull(command.key());
+            var _ =
+                    S3ErrorMapper.accepted(
+                            backend.metadata()
+                                    .execute(
+                                            new ClaimKey(
+                                                    backend.commandId(),
+                                                    command.bucket(),
+                                                    command.key(),
+                                                    command.origin())));
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package io.cyxcloud.s3;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.events.bucket.BucketCommand;
+import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.ingest.api.BodySink;
+import io.cyxcloud.placement.api.FoundVersion;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ObjectPage;
+import io.cyxcloud.s3.dispatch.S3Dispatcher;
+import io.cyxcloud.s3.protocol.core.Addressing;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.Peer;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.ReadThrough;
+import io.cyxcloud.s3.request.RequestContext;
+import io.cyxcloud.testkit.RecordCopy;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks which requests start a copy from a migration's source. The sender is not the owner. */
+class ReadThroughTest implements ReadThrough.Source {
+    private static final String POLICY =
+            """
+            {"Statement": [
+              {"Effect": "Allow", "Principal": "*", "Action": "s3:*",
+               "Resource": ["arn:aws:s3:::live", "arn:aws:s3:::live/*"]},
+              {"Effect": "Deny", "Principal": "*", "Action": "s3:ListBucket",
+               "Resource": "arn:aws:s3:::live"},
+              {"Effect": "Deny", "Principal": "*", "Resource": "arn:aws:s3:::live/*",
+               "Action": "s3:UpdateObjectEncryption",
+               "Condition": {"StringEquals": {"s3:x-amz-server-side-encryption-aws-kms-key-id": "denied"}}},
+              {"Effect": "Deny", "Principal": "*", "Resource": "arn:aws:s3:::live/*",
+               "Action": ["s3:GetObject", "s3:GetObjectVersion", "s3:GetObjectAcl",
+                          "s3:GetObjectTagging", "s3:DeleteObjectTagging"],
+               "Condition": {"StringEquals": {"s3:ExistingObjectTag/kind": "secret"}}}]}
+            """;
+
+    private final Metadata metadata = new InMemoryPlacement().metadata();
+    private final BucketId bucket = new BucketId(UUID.randomUUID());
+    private final List<String> pulled = new ArrayList<>();
+    private S3Dispatcher gateway;
+    private String body = "";
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        Addressing addressing = new Addressing(List.of("localhost"), List.of());
+        Backend backend = MemoryBackend.of(metadata, directory.resolve("kek"), false);
+        metadata.execute(
+                new BucketCommand.CreateBucket(backend.commandId(), "live", bucket, "o", "", 0));
+        Bytes policy = Bytes.copyOf(POLICY.getBytes(UTF_8));
+        metadata.execute(
+                new BucketCommand.ConfigureBucket(
+                        backend.commandId(), "live", BucketSetting.POLICY, policy, 0, bucket));
+        gateway = new S3Dispatcher(addressing, backend);
+        status("PUT", "source/secret", Map.of("x-amz-tagging", "kind=secret"));
+        status("PUT", "source/plain", Map.of());
+        status("PUT", "plain", Map.of());
+        ReadThrough attached = (_, _) -> Optional.of(this);
+        gateway = new S3Dispatcher(addressing, RecordCopy.with(backend, "readThrough", attached));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GET,tagging",
+        "GET,acl",
+        "GET,partNumber=1",
+        "GET,versionId=null",
+        "DELETE,tagging"
+    })
+    void onlyAnAllowedRequestPulls(String method, String query) throws IOException {
+        assertThat(status(method, "secret?" + query, Map.of())).isEqualTo(403);
+        assertThat(pulled).isEmpty();
+        assertThat(status(method, "plain?" + query, Map.of())).isBetween(200, 206);
+        assertThat(pulled).containsOnly("plain");
+    }
+
+    @Test
+    void anEncryptionUpdatePullsOnlyOnceItsDocumentIsAllowed() throws IOException {
+        body =
+                "<ObjectEncryption><SSE-KMS><KMSKeyArn>denied</KMSKeyArn></SSE-KMS></ObjectEncryption>";
+        assertThat(status("PUT", "plain?encryption", Map.of())).isEqualTo(403);
+        assertThat(pulled).isEmpty();
+        body = body.replace("denied", "absent");
+        assertThatThrownBy(() -> status("PUT", "plain?encryption", Map.of()))
+                .hasMessage("key absent does not exist");
+        assertThat(pulled).containsExactly("plain");
+    }
+
+    @Test
+    void aMissingKeyThatIsReportedAsDeniedIsNotPulled() throws IOException {
+        assertThat(status("GET", "deleted?tagging", Map.of())).isEqualTo(403);
+        assertThat(status("PUT", "copy", Map.of("x-amz-copy-source", "live/deleted")))
+                .isEqualTo(403);
+        assertThat(pulled).isEmpty();
+    }
+
+    @Test
+    void aDeniedCopyPullsNeitherKey() throws IOException {
+        assertThat(status("PUT", "copy", Map.of("x-amz-copy-source", "live/secret")))
+                .isEqualTo(403);
+        assertThat(pulled).isEmpty();
+        assertThat(status("PUT", "copy", Map.of("x-amz-copy-source", "live/plain"))).isEqualTo(200);
+        assertThat(pulled).containsExactly("plain", "copy");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PUT,200", "DELETE,204"})
+    void writesPullAKeyOnce(String method, int expected) throws IOException {
+        assertThat(status(method, "plain", Map.of())).isEqualTo(expected);
+        assertThat(status(method, "plain", Map.of())).isEqualTo(expected);
+        assertThat(pulled).containsExactly("plain");
+    }
+
+    private int status(String method, String key, Map<String, String> extra) throws IOException {
+        String target = "/live/" + key;
+        Map<String, String> headers = new TreeMap<>(extra);
+        headers.put("host", "localhost");
+        headers.put("content-length", String.valueOf(body.length()));
+        ProbedGateway.sign(method, target, headers, System.currentTimeMillis(), MemoryBackend.USER);
+        RequestHead head = RequestHead.of(method, target, Headers.of(headers));
+        Peer peer = new Peer("10.0.0.1", true);
+        try {
+            return gateway.dispatch(head, MemoryBackend.body(body), peer, new RequestContext("id"))
+                    .status();
+        } catch (S3Exception e) {
+            return e.error().status();
+        }
+    }
+
+    @Override
+    public FoundVersion find(String key) {
+        return metadata.find(bucket, "source/" + key, null);
+    }
+
+    @Override
+    public void pull(String key) {
+        pulled.add(key);
+    }
+
+    @Override
+    public boolean isCopied() {
+        return false;
+    }
+
+    @Override
+    public void read(String key, ObjectVersion version, long offset, long length, BodySink sink) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public ObjectPage list(ListQuery query) {
+        throw new UnsupportedOperationException();
+    }
+}

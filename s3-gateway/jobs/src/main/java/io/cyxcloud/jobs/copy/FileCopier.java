@@ -1,0 +1,126 @@
+package io.cyxcloud.jobs.copy;
+
+import io.cyxcloud.events.checksum.RunningChecksum;
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
+import io.cyxcloud.jobs.s3client.http.ResponseStream;
+import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.ProtocolException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * Copies between local files and a bucket, in parallel parts and with checksums. Blocking and
+ * thread-safe.
+ */
+public record FileCopier(RemoteBucket bucket, CopyContext context) {
+    private static final int BUFFER_BYTES = 64 << 10;
+    private static final long WHOLE_BYTES_MAX = 2 * ContentPart.SPLIT_BYTES;
+
+    /**
+     * Uploads a file.
+     *
+     * @param overrides headers that replace those of the attributes
+     */
+    public Written upload(
+            Path file, String key, ObjectAttributes attributes, Map<String, String> overrides)
+            throws IOException {
+        Map<String, String> headers = ObjectUpload.headers(attributes);
+        headers.putAll(overrides);
+        return new ObjectUpload(bucket, key, headers, Map.of(), context)
+                .run(
+                        ContentPart.split(Files.size(file), WHOLE_BYTES_MAX, Map.of()),
+                        (put, part) -> send(file, put, part));
+    }
+
+    /** Reads the part twice, because not every store accepts a checksum after the body. */
+    private Written send(Path file, S3Request put, ContentPart part) throws IOException {
+        try (FileChannel channel = FileChannel.open(file)) {
+            Map<String, String> md5 =
+                    Map.of("content-md5", checksum(channel, part, ChecksumAlgorithm.MD5));
+            return Written.of(
+                    bucket.client()
+                            .upload(
+                                    put.withHeaders(md5),
+                                    channel.position(part.offset()),
+                                    part.sizeBytes(),
+                                    context.meter()));
+        }
+    }
+
+    /** Downloads a version. The file appears under its name when it is complete and synced. */
+    public void download(RemoteVersion version, Path file, long modifiedMs) throws IOException {
+        Path absolute = file.toAbsolutePath();
+        DurableFiles.createParents(absolute);
+        List<ContentPart> uploaded = ContentPart.of(bucket, version);
+        List<ContentPart> parts =
+                uploaded.isEmpty()
+                        ? ContentPart.split(
+                                version.listed().sizeBytes(), Long.MAX_VALUE, version.checksums())
+                        : uploaded;
+        Path partial = Files.createFile(absolute.resolveSibling("." + UUID.randomUUID() + ".part"));
+        try {
+            ParallelKeys.forEach(
+                    parts.stream().filter(part -> part.sizeBytes() > 0).toList(),
+                    context.partsInFlightMax(),
+                    part -> Retries.of(_ -> receive(version.listed(), part, partial)));
+            Files.setLastModifiedTime(partial, FileTime.fromMillis(modifiedMs));
+            DurableFiles.move(partial, absolute);
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    private long receive(ListedKeyVersion version, ContentPart part, Path file) throws IOException {
+        try (FileChannel channel =
+                        FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+                ResponseStream body = part.open(bucket, version)) {
+            OutputStream out = Channels.newOutputStream(channel.position(part.offset()));
+            byte[] buffer = new byte[BUFFER_BYTES];
+            for (int count = body.read(buffer); count >= 0; count = body.read(buffer)) {
+                out.write(buffer, 0, count);
+                context.meter().count(count);
+            }
+            long receivedBytes = channel.position() - part.offset();
+            if (receivedBytes != part.sizeBytes()) {
+                throw new ProtocolException(
+                        "expected %d bytes, but got %d".formatted(part.sizeBytes(), receivedBytes));
+            }
+            for (ChecksumAlgorithm algorithm : ChecksumAlgorithm.values()) {
+                String expected = part.checksums().get(algorithm.header());
+                if (expected != null && !expected.equals(checksum(channel, part, algorithm))) {
+                    throw new ProtocolException(
+                            "the download does not match the object's " + algorithm);
+                }
+            }
+            return receivedBytes;
+        }
+    }
+
+    private static String checksum(FileChannel file, ContentPart part, ChecksumAlgorithm algorithm)
+            throws IOException {
+        RunningChecksum checksum = algorithm.start();
+        ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+        for (long done = 0; done < part.sizeBytes(); done += buffer.limit()) {
+            buffer.clear().limit((int) Math.min(BUFFER_BYTES, part.sizeBytes() - done));
+            if (file.read(buffer, part.offset() + done) < 0) {
+                throw new EOFException("the file was truncated during the copy");
+            }
+            checksum.update(buffer.flip());
+        }
+        return checksum.base64();
+    }
+}

@@ -1,0 +1,60 @@
+package io.cyxcloud.jobs.copy;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/** Works on several keys at a time. */
+public final class ParallelKeys {
+    private static final int KEYS_IN_FLIGHT = 16;
+
+    /** The work for one key. */
+    public interface Step<T> {
+        void run(T item) throws IOException;
+    }
+
+    private ParallelKeys() {}
+
+    /** Returns when all steps have ended. A failure or an interrupt stops the remaining ones. */
+    public static void forEach(Collection<String> names, Step<String> step) throws IOException {
+        forEach(names, KEYS_IN_FLIGHT, step);
+    }
+
+    /** Does the same for any items, such as the parts of an object. */
+    public static <T> void forEach(Collection<T> items, int inFlightMax, Step<T> step)
+            throws IOException {
+        try (ExecutorService threads =
+                Executors.newFixedThreadPool(
+                        inFlightMax, Thread.ofVirtual().name("copy").factory())) {
+            List<Future<T>> results =
+                    items.stream()
+                            .map(item ->
+                                    threads.submit(() -> {
+                                        step.run(item);
+                                        return item;
+                                    }))
+                            .toList();
+            try {
+                for (Future<T> result : results) {
+                    result.get();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException();
+            } catch (ExecutionException e) {
+                switch (e.getCause()) {
+                    case IOException failure -> throw failure;
+                    case RuntimeException failure -> throw failure;
+                    case null, default -> throw new IllegalStateException(e);
+                }
+            } finally {
+                threads.shutdownNow();
+            }
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Parses the listings of any S3 store. */
+@NullMarked
+package io.cyxcloud.jobs.copy.core;
+
+import org.jspecify.annotations.NullMarked;

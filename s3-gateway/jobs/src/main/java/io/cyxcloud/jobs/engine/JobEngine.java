@@ -1,0 +1,141 @@
+package io.cyxcloud.jobs.engine;
+
+import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.events.job.JobLease;
+import io.cyxcloud.events.job.JobRow;
+import io.cyxcloud.events.job.JobState;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs jobs in one worker. It takes the running jobs that have no owner, and those that had work
+ * but were not saved for a whole {@link JobRun#LEASE}. It measures that time itself, so the
+ * workers' clocks need not agree.
+ *
+ * <p>One thread polls. Any thread may close the engine after that.
+ */
+public final class JobEngine implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(JobEngine.class);
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+    /** With more jobs, polls are less frequent, so that their load is bounded. */
+    private static final int JOBS_PER_POLL = 500;
+
+    /** Since when a job of another worker has had a revision, and whether it had work then. */
+    private record Sighting(CommandId revision, long sinceNs, boolean hadWork) {}
+
+    private final JobStore store;
+    private final String owner;
+    private final Function<JobKind, JobType> types;
+    private final LongSupplier nanoTime;
+    private final Map<String, JobRun> runs = new ConcurrentHashMap<>();
+    private final Map<String, Sighting> sightings = new HashMap<>();
+
+    /**
+     * Creates an engine, which starts nothing before {@link #poll}.
+     *
+     * @param name names the worker for people; it need not be unique
+     * @param nanoTime the monotonic clock of leases and retries
+     */
+    public JobEngine(
+            Metadata metadata,
+            String name,
+            Function<JobKind, JobType> types,
+            LongSupplier nanoTime) {
+        this.store = new JobStore(metadata);
+        this.owner = name + "#" + UUID.randomUUID().toString().substring(0, 8);
+        this.types = types;
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Starts and stops runs as the stored jobs require, and returns the time until the next call.
+     * Fails as {@link Metadata} does.
+     */
+    public Duration poll() {
+        Map<String, JobRow> running =
+                store.list("", "", true).collect(Collectors.toMap(JobRow::id, job -> job));
+        runs.forEach((id, run) -> run.follow(running.get(id)));
+        runs.entrySet().removeIf(run -> run.getValue().isOver(running.get(run.getKey())));
+        sightings.keySet().retainAll(running.keySet());
+        // The job that has waited longest goes first, so a failing one starves no other.
+        running.values().stream()
+                .filter(job -> !runs.containsKey(job.id()))
+                .sorted(Comparator.comparingLong(job -> job.lease().renewedMs()))
+                .forEach(this::consider);
+        return POLL.multipliedBy(1 + running.size() / JOBS_PER_POLL);
+    }
+
+    private void consider(JobRow job) {
+        JobKind kind = job.spec().kind();
+        JobType type = types.apply(kind);
+        try {
+            if (isFree(job, type)
+                    && runs.values().stream().filter(run -> run.isActive(kind)).count()
+                            < type.runsMax()) {
+                claim(job, type);
+            }
+        } catch (MetadataUnavailableException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            LOG.warn("cannot take the job {}", job.id(), e);
+        }
+    }
+
+    private boolean isFree(JobRow job, JobType type) {
+        if (job.lease().owner().isEmpty() || job.lease().owner().equals(owner)) {
+            return true;
+        }
+        long nowNs = nanoTime.getAsLong();
+        Sighting seen = sightings.get(job.id());
+        boolean isUnchanged = seen != null && seen.revision().equals(job.revision());
+        if (seen != null
+                && isUnchanged
+                && nowNs - seen.sinceNs()
+                        < (seen.hadWork() ? JobRun.LEASE : JobRun.RENEWAL).toNanos()) {
+            return false;
+        }
+        boolean hasWork = type.hasWork().test(job);
+        if (seen != null && isUnchanged && seen.hadWork() && hasWork) {
+            return true;
+        }
+        sightings.put(job.id(), new Sighting(job.revision(), nowNs, hasWork));
+        return false;
+    }
+
+    private void claim(JobRow seen, JobType type) {
+        long startNs = nanoTime.getAsLong();
+        JobLease lease = seen.lease().next(owner);
+        store.update(seen.id(), job -> job.equals(seen) ? job.withLease(lease) : job)
+                .filter(job -> job.state() == JobState.RUNNING && job.lease().equals(lease))
+                .ifPresent(
+                        job -> runs.put(job.id(), new JobRun(store, job, type, nanoTime, startNs)));
+    }
+
+    /** Stops all runs, and waits briefly until they have released their leases. */
+    @Override
+    public void close() {
+        runs.values().forEach(run -> run.follow(null));
+        long endNs = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        try {
+            for (JobRun run : runs.values()) {
+                run.join(Duration.ofNanos(endNs - System.nanoTime()));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

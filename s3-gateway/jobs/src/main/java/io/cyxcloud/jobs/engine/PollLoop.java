@@ -1,0 +1,55 @@
+package io.cyxcloud.jobs.engine;
+
+import io.cyxcloud.placement.api.MetadataUnavailableException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Repeats a step on a virtual thread until it is closed. Thread-safe. */
+public final class PollLoop implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PollLoop.class);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(3);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+    private final Thread thread;
+    private volatile boolean closed;
+
+    /**
+     * Starts the loop. The step returns the time until the next one, and must end on an interrupt.
+     */
+    public PollLoop(String name, Callable<Duration> step) {
+        this(name, Duration.ZERO, step);
+    }
+
+    /** Starts a loop that waits before its first step. */
+    public PollLoop(String name, Duration firstDelay, Callable<Duration> step) {
+        this.thread = Thread.ofVirtual().name(name).start(() -> run(name, firstDelay, step));
+    }
+
+    private void run(String name, Duration firstDelay, Callable<Duration> step) {
+        for (Duration delay = firstDelay; !closed; ) {
+            try {
+                Thread.sleep(delay);
+                delay = step.call();
+            } catch (Exception | Error e) {
+                // Only close() ends the thread, because its death would go unnoticed.
+                delay = RETRY_AFTER;
+                if (!closed && !(e instanceof MetadataUnavailableException)) {
+                    LOG.warn("{} failed; retrying", name, e);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+        try {
+            var _ = thread.join(STOP_TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.cyxcloud.jobs.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.s3.protocol.core.XmlElement;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Removes the differences of order and form with which stores return the same setting. Pure. */
+public final class CanonicalSettings {
+    private CanonicalSettings() {}
+
+    /**
+     * Returns a text for each child that has a value. Rule ids are left out, because stores invent
+     * them.
+     */
+    static Set<String> of(XmlElement parent) {
+        Set<String> texts = new TreeSet<>();
+        for (XmlElement child : parent.children()) {
+            Set<String> nested = of(child);
+            String value = child.text().strip();
+            if (child.name().equals("Filter") || child.name().equals("And")) {
+                texts.addAll(nested);
+            } else if (!nested.isEmpty()) {
+                texts.add(child.name() + nested);
+            } else if (!value.isEmpty()
+                    && !(child.name().equals("ID") && parent.name().equals("Rule"))
+                    && !(child.name().equals("ExpiredObjectDeleteMarker")
+                            && value.equals("false"))) {
+                texts.add(
+                        child.name()
+                                + "="
+                                + (child.name().equals("Date")
+                                        ? value.replace(".000Z", "Z")
+                                        : value));
+            }
+        }
+        return texts;
+    }
+
+    /** Returns a policy with sorted lists, because MinIO's order changes between requests. */
+    public static String of(JsonNode node) {
+        Stream<String> parts =
+                node.isObject()
+                        ? node.propertyStream()
+                                .map(field -> field.getKey() + "=" + of(field.getValue()))
+                        : node.valueStream().map(CanonicalSettings::of);
+        return node.isValueNode() ? node.toString() : parts.sorted().toList().toString();
+    }
+}

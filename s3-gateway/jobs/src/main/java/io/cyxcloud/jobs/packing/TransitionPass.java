@@ -1,0 +1,349 @@
+package io.cyxcloud.jobs.packing;
+
+import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
+import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.PackLabel;
+import io.cyxcloud.events.object.StreamOrigin;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.ingest.api.StreamCopier;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.pack.PackEntry;
+import io.cyxcloud.ingest.pack.PackStore;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.StoredVersion;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One search for due lifecycle transitions. A version whose bytes are already in the class that
+ * stores its new name is only renamed. Otherwise its ciphertext is copied first, and one command
+ * then changes both location and name, so a crash leaves at most a copy that nothing refers to. The
+ * pass holds one page of versions and one unfinished pack per class, and pauses for as long as it
+ * has worked. Not thread-safe.
+ */
+final class TransitionPass {
+    /** Reads and writes packs, as {@link PackStore} does. */
+    interface Packs extends PackBatch.Writer {
+        /** Returns the ciphertext of some entries of one pack, in order. */
+        List<byte[]> ciphertexts(List<Packed> entries) throws IOException;
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(TransitionPass.class);
+
+    /** See {@link PackStore#HOLD_MAX}. */
+    private static final long HOLD_NANOS_MAX = PackStore.HOLD_MAX.toNanos() / 2;
+
+    private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    /** A new class name, and the class that stores its data in the bucket's region. */
+    private record Target(String name, StorageClass rules) {}
+
+    private record Move(StoredVersion stored, String bucket, Target target) {
+        ObjectVersion version() {
+            return stored.row().version();
+        }
+
+        StreamOrigin origin() {
+            return StreamOrigin.of(
+                    bucket, stored.key(), version().attributes().withStorageClass(target.name()));
+        }
+
+        RelocateData to(ObjectBody body) {
+            return stored.relocateTo(new CommandId(UUID.randomUUID()), body)
+                    .asTransitionTo(target.name());
+        }
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private final PackerConfig config;
+    private final Metadata metadata;
+    private final Packs packs;
+    private final StreamCopier copier;
+    private final Map<BucketId, BucketCreated> buckets;
+    private final PackerCounts counts;
+    private final Map<Target, PackBatch> batches = new HashMap<>();
+
+    /** Classes that could not be written. Their other transitions wait for the next pass. */
+    private final Set<StorageClass> unwritable = new HashSet<>();
+
+    private long resumedNanos = System.nanoTime();
+    private long flushedNanos = System.nanoTime();
+
+    /**
+     * Creates a pass.
+     *
+     * @param buckets the existing buckets; objects of a bucket that is missing are left for later
+     */
+    TransitionPass(
+            PackerConfig config,
+            Metadata metadata,
+            Packs packs,
+            StreamCopier copier,
+            Map<BucketId, BucketCreated> buckets,
+            PackerCounts counts) {
+        this.config = config;
+        this.metadata = metadata;
+        this.packs = packs;
+        this.copier = copier;
+        this.buckets = buckets;
+        this.counts = counts;
+    }
+
+    /** Returns access to the packs of a store. */
+    static Packs packsOf(PackStore store, Metadata metadata) {
+        return new Packs() {
+            @Override
+            public List<Packed> write(StorageClass storageClass, List<PackEntry> entries)
+                    throws InterruptedIOException {
+                return store.write(storageClass, entries);
+            }
+
+            @Override
+            public List<byte[]> ciphertexts(List<Packed> entries) throws IOException {
+                StreamId pack = entries.getFirst().pack();
+                List<ChunkLocation> found = metadata.chunks(pack, 0, 1);
+                if (found.isEmpty()) {
+                    throw new IOException("pack " + pack + " has no placement in the event log");
+                }
+                return store.ciphertexts(found.getFirst(), entries);
+            }
+        };
+    }
+
+    /** Runs the pass. A version that fails is counted and left for the next one. */
+    void run() throws IOException {
+        for (int partition = 0; partition < metadata.objectPartitions(); partition++) {
+            Bytes cursor = Bytes.EMPTY;
+            do {
+                StoredVersionsResponse page =
+                        metadata.dueTransitions(partition, metadata.logMs(), cursor);
+                process(moves(page.versions()));
+                cursor = page.next();
+                throttle();
+            } while (cursor.size() > 0);
+        }
+    }
+
+    private List<Move> moves(List<StoredVersion> versions) {
+        List<Move> moves = new ArrayList<>();
+        for (StoredVersion stored : versions) {
+            BucketCreated bucket = buckets.get(stored.bucket());
+            String name = stored.dueClass();
+            if (name != null
+                    && bucket != null
+                    && config.regions().has(config.regions().regionOf(bucket.location()))) {
+                var target = new Target(name, config.placement(name, bucket.location()));
+                moves.add(new Move(stored, bucket.name(), target));
+            }
+        }
+        return moves;
+    }
+
+    private void process(List<Move> moves) throws IOException {
+        List<RelocateData> renames = new ArrayList<>();
+        Map<StreamId, List<Move>> byPack = new LinkedHashMap<>();
+        Map<Move, Streamed> streamed = new LinkedHashMap<>();
+        for (Move move : moves) {
+            attempt(
+                    move,
+                    () -> {
+                        switch (move.version().body()) {
+                            case Inline body when isInPlace(move) ->
+                                    renames.add(move.to(body.withoutCiphertext()));
+                            case ObjectBody body when isInPlace(move) -> renames.add(move.to(body));
+                            case Inline body -> pack(move, body.key(), body.ciphertext().toArray());
+                            case Packed body ->
+                                    byPack.computeIfAbsent(body.pack(), _ -> new ArrayList<>())
+                                            .add(move);
+                            case Streamed body -> streamed.put(move, body);
+                        }
+                    });
+        }
+        commit(renames);
+        for (Map.Entry<StreamId, List<Move>> pack : byPack.entrySet()) {
+            attempt(pack.getValue().getFirst(), () -> repack(pack.getKey(), pack.getValue()));
+            throttle();
+        }
+        flush();
+        for (Map.Entry<Move, Streamed> one : streamed.entrySet()) {
+            attempt(one.getKey(), () -> copy(one.getKey(), one.getValue()));
+        }
+    }
+
+    /** Looks at the stored bytes, because the mapping may have changed since they were written. */
+    private boolean isInPlace(Move move) {
+        StorageClass rules = move.target().rules();
+        return switch (move.version().body()) {
+            // The packer may be moving these bytes to the class of their old name.
+            case Inline body ->
+                    body.lengthBytes() == 0
+                            || config.classes()
+                                    .storedAs(move.version().attributes().storageClass())
+                                    .name()
+                                    .equals(rules.name());
+            case Packed body -> body.shape().storageClass().equals(rules.name());
+            // A copy of a whole stream would hide its other bytes from their owner's erasure.
+            case Streamed body -> !body.hasOnlyWholeStreams() || copier.isStoredAs(body, rules);
+        };
+    }
+
+    /** Moves all due members of a pack, because reading one of them reads the whole pack. */
+    private void repack(StreamId pack, List<Move> found) throws IOException {
+        if (found.stream().allMatch(this::isBlocked)) {
+            return;
+        }
+        Map<VersionId, Move> members = new LinkedHashMap<>();
+        for (List<Move> some : List.of(found, moves(metadata.packMembers(List.of(pack))))) {
+            some.forEach(move -> members.put(move.version().id(), move));
+        }
+        List<Move> moves = members.values().stream().filter(move -> !isInPlace(move)).toList();
+        if (moves.isEmpty()) {
+            return;
+        }
+        List<Packed> entries = moves.stream().map(move -> (Packed) move.version().body()).toList();
+        List<byte[]> ciphertexts = packs.ciphertexts(entries);
+        for (int i = 0; i < moves.size(); i++) {
+            pack(moves.get(i), entries.get(i).key(), ciphertexts.get(i));
+        }
+    }
+
+    private void pack(Move move, WrappedKey key, byte[] ciphertext) throws IOException {
+        ObjectVersion version = move.version();
+        var label =
+                new PackLabel(
+                        move.origin(),
+                        key,
+                        Math.toIntExact(version.sizeBytes()),
+                        version.modifiedMs());
+        batches.computeIfAbsent(move.target(), this::newBatch)
+                .add(move.stored(), new PackEntry(label, Unpooled.wrappedBuffer(ciphertext)));
+    }
+
+    private PackBatch newBatch(Target target) {
+        return new PackBatch(
+                target.rules(),
+                config.packBytesMax(),
+                packs,
+                commands ->
+                        metadata.relocate(
+                                commands.stream()
+                                        .map(one -> one.asTransitionTo(target.name()))
+                                        .toList()),
+                counts);
+    }
+
+    private void copy(Move move, Streamed body) throws IOException {
+        if (isBlocked(move)) {
+            return;
+        }
+        Streamed copy =
+                copier.copy(
+                        body,
+                        move.target().rules(),
+                        move.origin(),
+                        move.version().modifiedMs(),
+                        sizeBytes -> {
+                            counts.bytes().add(sizeBytes);
+                            throttle();
+                        });
+        StoredVersion stored = move.stored();
+        ObjectRow now = metadata.find(stored.bucket(), stored.key(), stored.row().name()).row();
+        if (now == null
+                || !Objects.equals(now.version().body().firstStream(), body.firstStream())) {
+            copier.abandon(copy); // The version may have been erased, so its copy must not linger.
+        } else {
+            // After a rejection the copy is left to its lease, in case a retry hid an acceptance.
+            commit(List.of(move.to(copy)));
+        }
+    }
+
+    private void commit(List<RelocateData> commands) {
+        for (ObjectReply reply : metadata.relocate(commands)) {
+            if (!(reply instanceof ObjectReply.ObjectRejected)) {
+                counts.versions().increment();
+            }
+        }
+    }
+
+    private boolean isBlocked(Move move) {
+        PackBatch batch = batches.get(move.target());
+        return unwritable.contains(move.target().rules()) || (batch != null && batch.hasFailed());
+    }
+
+    private void attempt(Move move, Step step) throws IOException {
+        try {
+            step.run();
+        } catch (InterruptedIOException
+                | LogUnavailableException
+                | MetadataUnavailableException e) {
+            throw e; // No other version can move either.
+        } catch (IOException | RuntimeException e) {
+            if (e instanceof IngestException failure
+                    && (failure.kind() == IngestException.Kind.TOO_FEW_NODES
+                            || failure.kind() == IngestException.Kind.STORAGE_FULL)) {
+                unwritable.add(move.target().rules());
+            }
+            counts.failures().increment();
+            LOG.warn(
+                    "cannot move version {} in bucket {} to {}; retrying later: {}",
+                    move.version().id(),
+                    move.bucket(),
+                    move.target().name(),
+                    e.toString());
+        }
+    }
+
+    private void flush() throws InterruptedIOException {
+        for (PackBatch batch : batches.values()) {
+            batch.flush();
+        }
+        flushedNanos = System.nanoTime();
+    }
+
+    /** Leaves about half of the time to client requests. */
+    private void throttle() throws InterruptedIOException {
+        if (System.nanoTime() - flushedNanos > HOLD_NANOS_MAX) {
+            flush();
+        }
+        try {
+            TimeUnit.NANOSECONDS.sleep(Math.min(System.nanoTime() - resumedNanos, PAUSE_NANOS_MAX));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted between transitions");
+        }
+        resumedNanos = System.nanoTime();
+    }
+}

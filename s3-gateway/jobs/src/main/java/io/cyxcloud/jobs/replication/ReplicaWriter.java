@@ -1,0 +1,237 @@
+package io.cyxcloud.jobs.replication;
+
+import io.cyxcloud.events.object.Attribute;
+import io.cyxcloud.events.object.AttributePath;
+import io.cyxcloud.events.value.ReplicationState;
+import io.cyxcloud.events.value.ReplicationStatus;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.jobs.copy.CopiedVersion;
+import io.cyxcloud.jobs.copy.CopyContext;
+import io.cyxcloud.jobs.copy.RemoteBucket;
+import io.cyxcloud.jobs.copy.RemoteVersion;
+import io.cyxcloud.jobs.copy.VersionCopier;
+import io.cyxcloud.jobs.copy.VersionReader;
+import io.cyxcloud.jobs.copy.Written;
+import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
+import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
+import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.placement.api.query.ListedVersion;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.replication.core.ReplicationRules;
+import io.cyxcloud.s3.request.ImportHeaders;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Writes single versions to a replication target. Blocking and thread-safe. */
+record ReplicaWriter(KeyReplication.Link link) {
+    private static final int LISTED_MAX = 20;
+    private static final String VERSION_ID = "x-amz-version-id";
+    private static final Set<Attribute> METADATA =
+            Set.of(Attribute.HEADERS, Attribute.REDIRECT, Attribute.USER_METADATA);
+
+    private interface Write<T> {
+        T send(Map<String, String> condition) throws IOException;
+    }
+
+    /**
+     * Brings the mutable attributes of a copy up to date, and returns false if the target lacks it.
+     * Throws if a difference remains.
+     */
+    boolean update(ListedVersion version, String remoteId) throws IOException {
+        if (version.deleteMarker()
+                && !link.target().keepsIds()
+                && remoteId.equals(VersionName.NULL_TEXT)) {
+            return true; // It hid nothing there, and was not written.
+        }
+        Headers found;
+        try {
+            found = link.to().client().call(link.to().request("HEAD", listed(version, remoteId)));
+        } catch (RejectedRequestException e) {
+            if (e.status() == 404 || e.status() == 405) {
+                return version.deleteMarker() && e.status() == 405;
+            }
+            throw e;
+        }
+        ListedKeyVersion copy = RemoteBucket.described(version.key(), remoteId, found);
+        if (version.deleteMarker()
+                || (link.target().keepsIds() && !version.etag().equals(copy.etag()))) {
+            return false; // The target has a null version of its own.
+        }
+        VersionCopier copier = copier(Map.of());
+        CopiedVersion both = copier.pair(original(version), copy);
+        ReplicationState state = ReplicationState.orNone(version.replication());
+        if (state.status() != ReplicationStatus.REPLICA
+                && !(state.status() == ReplicationStatus.COMPLETED
+                        && state.remoteVersion().equals(remoteId))) {
+            copier.requireKept(version.key(), both.update(CopiedVersion.MUTABLE));
+        } else if (both.original()
+                .annotations()
+                .entrySet()
+                .containsAll(both.copy().annotations().entrySet())) {
+            // A comparison must not revert what clients have changed at the target, as after a
+            // failover. It only completes a copy that was interrupted.
+            boolean isUnchanged =
+                    "REPLICA".equals(found.first("x-amz-replication-status"))
+                            && both.copy().isFirstRevision();
+            Set<Attribute> due =
+                    isUnchanged ? CopiedVersion.ATTACHED : Set.of(Attribute.ANNOTATIONS);
+            if (both.original().hasAttachments()) {
+                Set<Attribute> lost = both.update(due);
+                lost.retainAll(due);
+                copier.requireKept(version.key(), lost);
+            }
+        }
+        return true;
+    }
+
+    /** Writes a version to a CyxCloud bucket, with its id, time and position. Idempotent. */
+    void sendReplica(ListedVersion version, ReplicationRules.Rule rule) throws IOException {
+        String id = version.name().text();
+        try {
+            var _ =
+                    copier(rule.headers())
+                            .copy(
+                                    original(version),
+                                    VersionCopier.importHeaders(
+                                            original(version),
+                                            ImportHeaders.REPLICA,
+                                            version.sequence() + " " + id));
+        } catch (RejectedRequestException e) {
+            if (e.status() != 412 || !update(version, id)) {
+                throw e;
+            }
+        }
+    }
+
+    /**
+     * Makes a version the current one in another store. A copy whose response was lost is
+     * recognized, and not written twice.
+     *
+     * @param previousId the id of the copy that was written last, if any
+     * @param onReceipt receives the id of the copy before its attributes are completed and checked
+     */
+    void append(
+            ListedVersion version,
+            ReplicationRules.Rule rule,
+            @Nullable String previousId,
+            Consumer<String> onReceipt)
+            throws IOException {
+        String key = version.key();
+        Headers head = link.to().head(key);
+        ListedKeyVersion current =
+                head == null ? null : RemoteBucket.described(key, head.first(VERSION_ID), head);
+        if (version.deleteMarker()) {
+            onReceipt.accept(hide(key, current));
+            return;
+        }
+        VersionCopier copier = copier(rule.headers());
+        if (current != null
+                && current.id() != null
+                && !current.id().equals(previousId)
+                && current.etag().equals(version.etag())
+                && current.sizeBytes() == version.sizeBytes()) {
+            CopiedVersion both = copier.pair(original(version), current);
+            if (Collections.disjoint(METADATA, both.differences())) {
+                onReceipt.accept(current.id());
+                copier.requireKept(key, both.update(CopiedVersion.MUTABLE));
+                return;
+            }
+        }
+        RemoteVersion original = copier.read(original(version));
+        Written written =
+                onTopOf(current, "PUT", condition -> copier.write(original, key, condition));
+        if (written.id() == null || written.id().equals(VersionName.NULL_TEXT)) {
+            throw new ProtocolException(
+                    "the target gave it no version id; enable versioning there");
+        }
+        onReceipt.accept(written.id());
+        copier.finish(original, key, written);
+    }
+
+    /**
+     * Returns the id of a marker. One that hides nothing can have no condition, and is not written.
+     */
+    private String hide(String key, @Nullable ListedKeyVersion current) throws IOException {
+        if (current == null) {
+            return link.to().page(key, Map.of(), LISTED_MAX).versions().stream()
+                    .filter(one -> one.latest() && one.marker() && one.key().equals(key))
+                    .findFirst()
+                    .map(ListedKeyVersion::id)
+                    .orElse(VersionName.NULL_TEXT);
+        }
+        S3Request delete = link.to().request("DELETE", key);
+        Headers response =
+                onTopOf(
+                        current,
+                        "DELETE",
+                        condition -> link.to().client().call(delete.withHeaders(condition)));
+        return Objects.toString(response.first(VERSION_ID), VersionName.NULL_TEXT);
+    }
+
+    /**
+     * Writes only if the key's current object is still the given one. That was read before the
+     * write checks the lease, so the target rejects a write that arrives after a new owner's.
+     */
+    private <T> T onTopOf(@Nullable ListedKeyVersion current, String method, Write<T> write)
+            throws IOException {
+        Set<String> missing = link.to().client().missingFeatures();
+        String header = current == null ? "if-none-match" : "if-match";
+        if (!missing.contains(method + header)) {
+            try {
+                return write.send(
+                        Map.of(header, current == null ? "*" : '"' + current.etag() + '"'));
+            } catch (RejectedRequestException e) {
+                if (e.status() != 501 && !e.code().equals("NotImplemented")) {
+                    throw e;
+                }
+            }
+        }
+        T result = write.send(Map.of());
+        missing.add(method + header);
+        return result;
+    }
+
+    /** Makes a copy private, if it exists. */
+    void revokeGrants(ListedVersion version, String remoteId) throws IOException {
+        ListedKeyVersion copy = listed(version, remoteId);
+        try {
+            if (!copy.marker()
+                    && VersionReader.read(link.to(), copy, Attribute.GRANTS::equals)
+                            .hasAttachments()) {
+                S3Request put = link.to().request("PUT", copy).with("acl", "");
+                var _ = link.to().client().call(put.withHeaders(Map.of("x-amz-acl", "private")));
+            }
+        } catch (RejectedRequestException e) {
+            if (e.status() != 404) {
+                throw e;
+            }
+        }
+    }
+
+    private VersionCopier copier(Map<String, String> overrides) {
+        CopyContext context = link.ledger().copyContext();
+        return new VersionCopier(
+                link.from(), link.to(), AttributePath.REPLICATE, overrides, context);
+    }
+
+    private static ListedKeyVersion original(ListedVersion version) {
+        return listed(version, version.position().text());
+    }
+
+    private static ListedKeyVersion listed(ListedVersion version, String id) {
+        return new ListedKeyVersion(
+                version.key(),
+                id,
+                version.deleteMarker(),
+                version.latest(),
+                version.etag(),
+                version.sizeBytes(),
+                version.modifiedMs());
+    }
+}

@@ -1,0 +1,43 @@
+package io.cyxcloud.jobs.snapshot;
+
+import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.jobs.engine.JobStore;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.restore.Point;
+import io.cyxcloud.placement.restore.PointInTimeRestore;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parameters of a restore.
+ *
+ * @param key the only key to restore; null for all that have the prefix
+ * @param startMs the end of each partition's history at the request; later changes are left alone
+ * @param printsSteps whether the job's output has every change
+ */
+public record RestorePlan(
+        Point to,
+        String prefix,
+        @Nullable String key,
+        RequestOrigin origin,
+        List<Long> startMs,
+        boolean printsSteps) {
+    /** Returns whether an unfinished restore reads a snapshot. */
+    public static boolean needs(Metadata metadata, String bucket, BucketId snapshot) {
+        return new JobStore(metadata)
+                .list(JobKind.RESTORE.id(bucket) + "/")
+                .filter(job -> !job.state().hasEnded())
+                .map(job -> Json.parse(job.spec().parameters(), RestorePlan.class))
+                .anyMatch(plan -> plan.to().equals(Point.of(snapshot)));
+    }
+
+    /** Prepares the restore, and throws as its constructor does. */
+    public PointInTimeRestore open(Metadata metadata, BucketRow bucket) {
+        return new PointInTimeRestore(metadata, bucket, to, startMs, origin, UUID::randomUUID);
+    }
+}

@@ -1,0 +1,339 @@
+package io.cyxcloud.jobs.packing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
+import io.cyxcloud.events.bucket.BucketRules;
+import io.cyxcloud.events.bucket.BucketVersioning;
+import io.cyxcloud.events.bucket.Lifecycle;
+import io.cyxcloud.events.bucket.LifecycleFilter;
+import io.cyxcloud.events.bucket.LifecycleRule;
+import io.cyxcloud.events.bucket.LifecycleTransition;
+import io.cyxcloud.events.bucket.TransitionMinimum;
+import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
+import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.ObjectIdentity;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.PackLabel;
+import io.cyxcloud.events.object.PackShape;
+import io.cyxcloud.events.object.StreamOrigin;
+import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.StreamSlice;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.ingest.api.StreamCopier;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.pack.PackEntry;
+import io.cyxcloud.ingest.pack.PackStore;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.s3.protocol.core.Regions;
+import io.cyxcloud.s3.protocol.core.StorageClasses;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs passes over the real metadata, with a data path that moves no bytes. */
+class TransitionPassTest {
+    private static final BucketId BUCKET = new BucketId(new UUID(0, 1));
+    private static final PackerConfig CONFIG =
+            new PackerConfig(
+                    Duration.ZERO,
+                    Duration.ofSeconds(1),
+                    Duration.ZERO,
+                    Duration.ofSeconds(1),
+                    4 << 20,
+                    Regions.of("us-east-1"),
+                    StorageClasses.of(Map.of("GLACIER", "COMPACT")));
+
+    private final InMemoryPlacement placement = new InMemoryPlacement();
+    private final Metadata metadata = withoutPackMembers(placement.metadata());
+    private final PackerCounts counts = new PackerCounts();
+    private final FakeDataPath path = new FakeDataPath();
+    private long revision;
+
+    @Test
+    void namesThatShareAClassAreOnlyRenamed() throws IOException {
+        Map<String, ObjectBody> bodies = putEveryKind();
+        transitionTo("STANDARD_IA");
+
+        run();
+
+        bodies.forEach((key, body) -> {
+            assertThat(current(key).attributes().storageClass()).isEqualTo("STANDARD_IA");
+            assertThat(current(key).body()).isEqualTo(body);
+        });
+        assertThat(counts.versions().sum()).isEqualTo(4);
+        assertThat(counts.bytes().sum()).isZero();
+    }
+
+    @Test
+    void otherBytesMoveToTheClassThatStoresTheNewName() throws IOException {
+        Map<String, ObjectBody> bodies = putEveryKind();
+        transitionTo("GLACIER");
+
+        run();
+        run();
+
+        bodies.forEach((key, body) -> {
+            assertThat(current(key).attributes().storageClass()).isEqualTo("GLACIER");
+            assertThat(current(key).body().dataKeys()).isEqualTo(body.dataKeys());
+        });
+        for (String key : List.of("inline", "packed")) {
+            assertThat(((Packed) current(key).body()).shape().storageClass()).isEqualTo("COMPACT");
+        }
+        assertThat(path.isStoredAs((Streamed) current("parts").body(), StorageClass.COMPACT))
+                .isTrue();
+        assertThat(path.labelledClasses).containsOnly("GLACIER").hasSize(3);
+        assertThat(counts.versions().sum()).isEqualTo(4);
+    }
+
+    @Test
+    void aCopyOfPartOfAStreamKeepsItsBytesInPlace() throws IOException {
+        StreamManifest source = parts().streams().getFirst();
+        StreamManifest head = source.withSlice(new StreamSlice(1, Long.MAX_VALUE / 2, 0, 4, false));
+        StreamManifest tail = source.withSlice(new StreamSlice(2, Long.MAX_VALUE / 2, 4, 5, false));
+        Map<String, Streamed> partial =
+                Map.of(
+                        "head",
+                        new Streamed(List.of(head)),
+                        "tail",
+                        new Streamed(List.of(tail)),
+                        "swapped",
+                        new Streamed(List.of(tail, head)));
+        partial.forEach(this::put);
+        transitionTo("GLACIER");
+
+        run();
+
+        partial.forEach((key, body) -> {
+            assertThat(current(key).attributes().storageClass()).isEqualTo("GLACIER");
+            assertThat(current(key).body()).isEqualTo(body);
+        });
+    }
+
+    @Test
+    void aWorkerThatDiesBeforeItsCommitChangesNothing() throws IOException {
+        Streamed body = put("k", parts());
+        transitionTo("GLACIER");
+        path.afterCopy =
+                () -> {
+                    throw new OutOfMemoryError("the worker dies");
+                };
+
+        assertThatThrownBy(this::run).isInstanceOf(OutOfMemoryError.class);
+        assertThat(current("k").attributes().storageClass()).isEqualTo("STANDARD");
+        assertThat(current("k").body()).isEqualTo(body);
+
+        path.afterCopy = () -> {};
+        run();
+        assertThat(current("k").attributes().storageClass()).isEqualTo("GLACIER");
+    }
+
+    @Test
+    void theCopyOfAVersionThatWasErasedMeanwhileIsAbandoned() throws IOException {
+        var _ = put("k", parts());
+        transitionTo("GLACIER");
+        path.afterCopy =
+                () -> metadata.execute(new EraseObject(id(), BUCKET, "k", null, "test", false));
+
+        run();
+
+        assertThat(path.abandoned).hasSize(1);
+        assertThat(metadata.object(BUCKET, "k")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UNREADABLE, 3", "TOO_FEW_NODES, 1"})
+    void onlyAClassThatCannotBeWrittenIsSkippedAfterAFailure(
+            IngestException.Kind kind, int attempts) throws IOException {
+        List.of("a", "b", "c").forEach(key -> put(key, parts()));
+        transitionTo("GLACIER");
+        path.afterCopy =
+                () -> {
+                    throw new IngestException(kind, "copies fail in this test");
+                };
+
+        run();
+
+        assertThat(counts.failures().sum()).isEqualTo(attempts);
+        assertThat(counts.versions().sum()).isZero();
+    }
+
+    private void run() throws IOException {
+        var bucket = new BucketCreated(id(), "bucket", BUCKET, "owner", "", 0, false);
+        new TransitionPass(CONFIG, metadata, path, path, Map.of(BUCKET, bucket), counts).run();
+    }
+
+    private void transitionTo(String name) {
+        var rule =
+                new LifecycleRule(
+                        "r",
+                        true,
+                        new LifecycleFilter(null, Map.of(), null, 1_000L),
+                        false,
+                        null,
+                        0,
+                        0,
+                        0,
+                        List.of(new LifecycleTransition(name, 0, 0L, 0)),
+                        List.of());
+        var lifecycle =
+                new Lifecycle(
+                        List.of(rule),
+                        TransitionMinimum.ALL_STORAGE_CLASSES_128K,
+                        Lifecycle.DAY_MS);
+        var rules = new BucketRules(++revision, BucketVersioning.UNVERSIONED, false, null);
+        for (int partition = 0; partition < metadata.objectPartitions(); partition++) {
+            placement
+                    .append(
+                            Topics.OBJECT_COMMANDS,
+                            partition,
+                            RecordKeys.ofText("rules"),
+                            new ApplyBucketRules(id(), BUCKET, rules, lifecycle, null))
+                    .join();
+        }
+    }
+
+    private Map<String, ObjectBody> putEveryKind() {
+        var label = new PackLabel(null, key(), 4, 0);
+        Packed packed =
+                PackStore.bodies(
+                                new StreamId(UUID.randomUUID()),
+                                List.of(label),
+                                shape(StorageClass.STANDARD, 1),
+                                0)
+                        .getFirst();
+        return Map.of(
+                "empty", put("empty", new Inline(key(), Bytes.copyOf(new byte[16]), 0)),
+                "inline", put("inline", new Inline(key(), Bytes.copyOf(new byte[20]), 4)),
+                "packed", put("packed", packed),
+                "parts", put("parts", parts()));
+    }
+
+    private <B extends ObjectBody> B put(String key, B body) {
+        var version =
+                new ObjectVersion(
+                        new ObjectIdentity(new VersionId(UUID.randomUUID()), 1),
+                        ObjectContent.withoutParts("etag", Map.of(), body),
+                        ObjectAttributes.DEFAULT);
+        metadata.execute(new CommitObject(id(), BUCKET, key, version, new WriteCondition.Always()));
+        return body;
+    }
+
+    private ObjectVersion current(String key) {
+        return metadata.object(BUCKET, key).orElseThrow().version();
+    }
+
+    private static Streamed parts() {
+        return new Streamed(
+                Stream.generate(() ->
+                                new StreamManifest(new StreamId(UUID.randomUUID()), 9, 1, 9, key()))
+                        .limit(2)
+                        .toList());
+    }
+
+    private static WrappedKey key() {
+        byte[] prefix =
+                ByteBuffer.allocate(8).putLong(UUID.randomUUID().getLeastSignificantBits()).array();
+        return new WrappedKey("kek", Bytes.EMPTY, Bytes.copyOf(prefix));
+    }
+
+    private static PackShape shape(StorageClass rules, int entryCount) {
+        return new PackShape(rules.name(), List.of(), rules.scheme(), 1_000, entryCount);
+    }
+
+    private static CommandId id() {
+        return new CommandId(UUID.randomUUID());
+    }
+
+    /** The in-memory metadata has no chunk partitions, which know the members of packs. */
+    private static Metadata withoutPackMembers(Metadata metadata) {
+        return (Metadata)
+                Proxy.newProxyInstance(
+                        Metadata.class.getClassLoader(),
+                        new Class<?>[] {Metadata.class},
+                        (_, method, arguments) ->
+                                method.getName().equals("packMembers")
+                                        ? List.of()
+                                        : method.invoke(metadata, arguments));
+    }
+
+    private static final class FakeDataPath implements TransitionPass.Packs, StreamCopier {
+        final Map<StreamId, StorageClass> copies = new HashMap<>();
+        final List<String> labelledClasses = new ArrayList<>();
+        final List<Streamed> abandoned = new ArrayList<>();
+        Runnable afterCopy = () -> {};
+
+        @Override
+        public List<Packed> write(StorageClass rules, List<PackEntry> entries) {
+            List<PackLabel> labels = entries.stream().map(PackEntry::label).toList();
+            labels.forEach(label ->
+                    labelledClasses.add(
+                            Objects.requireNonNull(label.origin()).attributes().storageClass()));
+            return PackStore.bodies(
+                    new StreamId(UUID.randomUUID()), labels, shape(rules, labels.size()), 0);
+        }
+
+        @Override
+        public List<byte[]> ciphertexts(List<Packed> entries) {
+            return entries.stream().map(entry -> new byte[(int) entry.lengthBytes() + 16]).toList();
+        }
+
+        @Override
+        public boolean isStoredAs(Streamed body, StorageClass rules) {
+            return body.streams().stream()
+                    .allMatch(one ->
+                            copies.getOrDefault(one.stream(), StorageClass.STANDARD).equals(rules));
+        }
+
+        @Override
+        public Streamed copy(
+                Streamed body,
+                StorageClass rules,
+                StreamOrigin origin,
+                long modifiedMs,
+                Progress progress) {
+            List<StreamManifest> streams =
+                    body.streams().stream()
+                            .map(one -> one.withStream(new StreamId(UUID.randomUUID())))
+                            .toList();
+            streams.forEach(one -> copies.put(one.stream(), rules));
+            labelledClasses.add(origin.attributes().storageClass());
+            afterCopy.run();
+            return new Streamed(streams);
+        }
+
+        @Override
+        public void abandon(Streamed copy) {
+            abandoned.add(copy);
+        }
+    }
+}

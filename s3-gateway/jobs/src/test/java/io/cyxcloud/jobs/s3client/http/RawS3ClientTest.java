@@ -1,0 +1,59 @@
+package io.cyxcloud.jobs.s3client.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.s3.auth.core.RequestSigner;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+class RawS3ClientTest {
+    private static final byte[] RESPONSE =
+            "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok".getBytes(UTF_8);
+    private static final S3Request GET = S3Request.of("GET", "bucket", "key");
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void closingAResponseEndsItsConnectionOnlyIfTheBodyIsStillArriving() throws Exception {
+        var signer = new RequestSigner("key", "secret", null, "us-east-1", "s3");
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+                var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var client =
+                        RawS3Client.ofGateway(
+                                URI.create("http://127.0.0.1:" + server.getLocalPort()),
+                                signer,
+                                null)) {
+            var unread = threads.submit(() -> client.open(GET));
+            try (Socket connection = server.accept()) {
+                var requests =
+                        new BufferedReader(
+                                new InputStreamReader(connection.getInputStream(), UTF_8));
+                awaitRequest(requests);
+                connection.getOutputStream().write(RESPONSE);
+                ResponseStream first = unread.get();
+                var next = threads.submit(() -> client.read(GET));
+                awaitRequest(requests);
+                first.close();
+                connection.getOutputStream().write(RESPONSE);
+                assertThat(next.get()).asString(UTF_8).isEqualTo("ok");
+
+                var partial = threads.submit(() -> client.open(GET));
+                awaitRequest(requests);
+                connection.getOutputStream().write(RESPONSE, 0, RESPONSE.length - 1);
+                partial.get().close();
+                assertThat(requests.readLine()).isNull();
+            }
+        }
+    }
+
+    private static void awaitRequest(BufferedReader requests) {
+        assertThat(requests.lines().anyMatch(String::isEmpty)).as("a whole request").isTrue();
+    }
+}

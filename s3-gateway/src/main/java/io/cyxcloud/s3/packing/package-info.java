@@ -1,5 +1,0 @@
-/** The background packer: moves inline objects into packs, and compacts packs. */
-@NullMarked
-package io.cyxcloud.s3.packing;
-
-import org.jspecify.annotations.NullMarked;
