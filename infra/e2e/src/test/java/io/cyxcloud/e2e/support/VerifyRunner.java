@@ -32,7 +32,7 @@ public final class VerifyRunner {
                 .until(() -> differences(options), List::isEmpty);
     }
 
-    /** Runs the audit and returns one line per finding: kind, chunk, shard and node. */
+    /** Runs the audit and returns one line per finding: kind, chunk, shard and disk. */
     public List<String> differences(String... options) throws JsonProcessingException {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
@@ -59,7 +59,7 @@ public final class VerifyRunner {
                         ? " " + line.get("stream").asText() + "/" + line.get("chunk").asInt()
                         : "";
         String shard = line.has("shard") ? "/" + line.get("shard").asInt() : "";
-        String node = line.has("disk") ? " on " + line.get("node").asText() : "";
-        return line.get("kind").asText() + chunk + shard + node;
+        String disk = line.has("disk") ? " on " + line.get("disk").asText() : "";
+        return line.get("kind").asText() + chunk + shard + disk;
     }
 }
