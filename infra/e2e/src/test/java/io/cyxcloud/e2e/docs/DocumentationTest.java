@@ -13,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -31,6 +31,11 @@ class DocumentationTest {
     private static final int COLUMNS_MAX = 120;
     private static final int README_WORDS_MAX = 600;
     private static final Pattern TEST_CLASS = Pattern.compile("\\b([A-Z]\\w*[a-z0-9](Test|IT))\\b");
+    private static final Pattern STRING_LITERAL = Pattern.compile("\"((?:[^\"\\\\\n]|\\\\.)*+)\"");
+
+    /** A command that is quoted, or that is a whole line of help. */
+    private static final Pattern ADVICE =
+            Pattern.compile("(?:['`]|^ +)((?:\\./)?cyxcloud [^'`]*)");
 
     private final CommandLine cli = CyxCloud.commandLine();
     private final List<MarkdownPage> pages;
@@ -76,7 +81,10 @@ class DocumentationTest {
 
     @Test
     void namedTestClassesExist() throws IOException {
-        Set<String> files = sourceFileNames();
+        Set<String> files =
+                sourceFiles().stream()
+                        .map(file -> file.getFileName().toString())
+                        .collect(Collectors.toSet());
         assertNone(page ->
                 MarkdownPage.matches(TEST_CLASS, String.join("\n", page.lines()))
                         .filter(name -> !files.contains(name + ".java")));
@@ -119,7 +127,24 @@ class DocumentationTest {
 
     @Test
     void commandsInProseExist() {
-        assertNone(this::unknownCommands);
+        assertNone(page -> unknownCommands(page.codeSpans()));
+    }
+
+    @Test
+    void commandsInMessagesExist() throws IOException {
+        List<String> advice = new ArrayList<>();
+        for (Path file : sourceFiles()) {
+            // Benchmarks are not on this class path.
+            if (MarkdownPage.ROOT
+                    .relativize(file)
+                    .toString()
+                    .matches("(?!perf/).*/src/main/.*\\.java")) {
+                advice(Files.readString(file)).forEach(advice::add);
+            }
+        }
+        assertThat(advice).contains("cyxcloud topics create");
+        assertThat(unknownCommands(advice.stream().filter(text -> !text.equals("cyxcloud bench"))))
+                .isEmpty();
     }
 
     @Test
@@ -145,10 +170,13 @@ class DocumentationTest {
                         ```
                         """);
         assertThat(brokenLinks(page)).containsExactly("absent.md", "README.md#absent");
-        assertThat(unknownCommands(page))
+        assertThat(unknownCommands(page.codeSpans()))
                 .containsExactly("cyxcloud user absent", "cyxcloud status --absent");
         assertThat(unparsableCommands(page)).singleElement().asString().startsWith("cyxcloud mb");
         assertThat(unrunnableCommands(page)).containsExactly("cyxcloud status | cat");
+        String source = "f(\"run 'cyxcloud user\"\n + \" absent'\", \"  cyxcloud ls --absent\")";
+        assertThat(unknownCommands(advice(source)))
+                .containsExactly("cyxcloud user absent", "cyxcloud ls --absent");
     }
 
     private void assertNone(Function<MarkdownPage, Stream<String>> problems) {
@@ -196,10 +224,15 @@ class DocumentationTest {
                 .map(ShellCommand::toString);
     }
 
+    /** Returns the commands that the string literals of a Java source advise. */
+    private static Stream<String> advice(String source) {
+        return MarkdownPage.matches(STRING_LITERAL, source.replaceAll("\"\\s*\\+\\s*\"", ""))
+                .flatMap(literal -> MarkdownPage.matches(ADVICE, literal));
+    }
+
     /** Prose may omit required arguments, so only subcommand and option names are checked. */
-    private Stream<String> unknownCommands(MarkdownPage page) {
-        return page.codeSpans()
-                .map(ShellCommand::parse)
+    private Stream<String> unknownCommands(Stream<String> lines) {
+        return lines.map(ShellCommand::parse)
                 .filter(command -> command.isCyxCloud() && !namesExist(command))
                 .map(ShellCommand::toString);
     }
@@ -225,8 +258,8 @@ class DocumentationTest {
         return true;
     }
 
-    private static Set<String> sourceFileNames() throws IOException {
-        Set<String> names = new HashSet<>();
+    private static List<Path> sourceFiles() throws IOException {
+        List<Path> files = new ArrayList<>();
         Files.walkFileTree(
                 MarkdownPage.ROOT,
                 new SimpleFileVisitor<>() {
@@ -244,10 +277,10 @@ class DocumentationTest {
 
                     @Override
                     public FileVisitResult visitFile(Path path, BasicFileAttributes unused) {
-                        names.add(path.getFileName().toString());
+                        files.add(path);
                         return FileVisitResult.CONTINUE;
                     }
                 });
-        return names;
+        return files;
     }
 }
