@@ -1,4 +1,4 @@
--- Example queries for the tables that `cyxcloud projection` maintains. \d+ TABLE in psql describes the columns.
+-- Example queries for the tables that the projection role maintains. \d+ TABLE in psql describes the columns.
 
 -- Storage by bucket: all versions, and current objects.
 select b.name as bucket,
