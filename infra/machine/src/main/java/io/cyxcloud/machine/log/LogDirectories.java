@@ -2,6 +2,7 @@ package io.cyxcloud.machine.log;
 
 import io.cyxcloud.kafka.broker.BrokerDirectory;
 import io.cyxcloud.kafka.broker.ReplicaSetting;
+import io.cyxcloud.machine.core.CurrentLog;
 import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.disk.Disk;
@@ -20,10 +21,23 @@ final class LogDirectories {
     private LogDirectories() {}
 
     /**
+     * Creates the log on a new cluster's first machine. A lost log is never replaced by an empty
+     * one, because every disk's roster records that the cluster has had one.
+     *
+     * @throws OperatorException if the only machine has no replica left
+     */
+    static void prepare(DiskSet disks, RosterStore roster) throws IOException {
+        if (roster.current().log().equals(CurrentLog.NONE) && roster.identity().number() == 1) {
+            createFirst(disks, roster);
+        }
+        requireReplica(disks, roster);
+    }
+
+    /**
      * Formats the only voter of a new cluster. It starts only after the roster has recorded that,
      * and a repeated attempt uses the same disk, so a crash cannot lead to two logs.
      */
-    static void createFirst(DiskSet disks, RosterStore roster) throws IOException {
+    private static void createFirst(DiskSet disks, RosterStore roster) throws IOException {
         Optional<DiskEntry> chosen =
                 roster.self().memberDisks().stream()
                         .filter(disk -> disk.logSlot() != DiskEntry.NO_LOG_SLOT)
@@ -64,7 +78,7 @@ final class LogDirectories {
     }
 
     /** Throws OperatorException if no machine can have a replica, instead of waiting for ever. */
-    static void requireReplica(DiskSet disks, RosterStore roster) {
+    private static void requireReplica(DiskSet disks, RosterStore roster) {
         List<Disk> healthy = disks.healthy();
         if (roster.current().members().size() == 1
                 && healthy.stream()

@@ -8,7 +8,6 @@ import io.cyxcloud.kafka.broker.ReplicaSetting;
 import io.cyxcloud.kafka.broker.ReplicaSetting.Address;
 import io.cyxcloud.kafka.broker.core.LogState;
 import io.cyxcloud.kafka.recovery.ReplicaSource;
-import io.cyxcloud.machine.core.CurrentLog;
 import io.cyxcloud.machine.core.DiskName;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.PortBlock;
@@ -112,10 +111,7 @@ public final class LogReplicas implements AutoCloseable {
             String bindAddress,
             Function<DiskName, ReplicaSource> sources)
             throws IOException {
-        if (roster.current().log().equals(CurrentLog.NONE) && roster.identity().number() == 1) {
-            LogDirectories.createFirst(disks, roster);
-        }
-        LogDirectories.requireReplica(disks, roster);
+        LogDirectories.prepare(disks, roster);
         LogReplicas log = new LogReplicas(tls, disks, roster, bindAddress, sources);
         roster.listen(_ -> log.changes.release());
         disks.listen(log.new DiskEvents());
