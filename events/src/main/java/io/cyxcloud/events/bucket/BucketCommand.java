@@ -32,18 +32,6 @@ public sealed interface BucketCommand {
             boolean objectLock,
             long ownerBucketsMax)
             implements BucketCommand {
-        /** Creates the command without a bucket limit. */
-        public CreateBucket(
-                CommandId commandId,
-                String name,
-                BucketId bucket,
-                String owner,
-                String location,
-                long atMs,
-                boolean objectLock) {
-            this(commandId, name, bucket, owner, location, atMs, objectLock, 0);
-        }
-
         /** Creates the command without object lock or a bucket limit. */
         public CreateBucket(
                 CommandId commandId,
@@ -52,7 +40,7 @@ public sealed interface BucketCommand {
                 String owner,
                 String location,
                 long atMs) {
-            this(commandId, name, bucket, owner, location, atMs, false);
+            this(commandId, name, bucket, owner, location, atMs, false, 0);
         }
     }
 
@@ -108,18 +96,6 @@ public sealed interface BucketCommand {
             indexKeys = List.copyOf(indexKeys);
         }
 
-        /** Creates a command without index keys. */
-        public ConfigureBucket(
-                CommandId commandId,
-                String name,
-                BucketSetting setting,
-                @Nullable Bytes document,
-                long atMs,
-                BucketId bucket,
-                @Nullable CommandId expectedLastCommand) {
-            this(commandId, name, setting, document, atMs, bucket, expectedLastCommand, List.of());
-        }
-
         /** Creates an unconditional command. */
         public ConfigureBucket(
                 CommandId commandId,
@@ -128,7 +104,7 @@ public sealed interface BucketCommand {
                 @Nullable Bytes document,
                 long atMs,
                 BucketId bucket) {
-            this(commandId, name, setting, document, atMs, bucket, null);
+            this(commandId, name, setting, document, atMs, bucket, null, List.of());
         }
     }
 

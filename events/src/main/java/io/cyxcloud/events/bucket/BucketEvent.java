@@ -52,17 +52,6 @@ public sealed interface BucketEvent {
         public BucketConfigured {
             indexKeys = List.copyOf(indexKeys);
         }
-
-        /** Creates an event without index keys. */
-        public BucketConfigured(
-                CommandId commandId,
-                String name,
-                BucketId bucket,
-                BucketSetting setting,
-                @Nullable Bytes document,
-                long atMs) {
-            this(commandId, name, bucket, setting, document, atMs, List.of());
-        }
     }
 
     record BucketRulesChanged(

@@ -50,29 +50,6 @@ public record LifecycleRule(
      */
     public record ExpiredDeleteMarkers(boolean removed) implements Expiration {}
 
-    /** Creates a rule without transitions. */
-    public LifecycleRule(
-            String id,
-            boolean enabled,
-            LifecycleFilter filter,
-            boolean legacyPrefix,
-            @Nullable Expiration expiration,
-            int noncurrentDays,
-            int newerNoncurrent,
-            int abortDays) {
-        this(
-                id,
-                enabled,
-                filter,
-                legacyPrefix,
-                expiration,
-                noncurrentDays,
-                newerNoncurrent,
-                abortDays,
-                List.of(),
-                List.of());
-    }
-
     public LifecycleRule {
         transitions = List.copyOf(transitions);
         noncurrentTransitions = List.copyOf(noncurrentTransitions);

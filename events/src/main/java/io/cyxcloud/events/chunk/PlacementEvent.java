@@ -49,52 +49,6 @@ public sealed interface PlacementEvent {
                                 .formatted(shardSizeBytes, lengthBytes));
             }
         }
-
-        /** Creates a placement without a datacenter restriction. */
-        public ChunkPlaced(
-                ChunkId chunk,
-                String storageClass,
-                RedundancyScheme scheme,
-                long mapEpoch,
-                int lengthBytes,
-                int shardSizeBytes,
-                List<NodeId> nodes,
-                long placedMs,
-                long leaseEndMs) {
-            this(
-                    chunk,
-                    storageClass,
-                    scheme,
-                    mapEpoch,
-                    lengthBytes,
-                    shardSizeBytes,
-                    nodes,
-                    placedMs,
-                    leaseEndMs,
-                    List.of());
-        }
-
-        /** Creates a placement for a stream without a lease. */
-        public ChunkPlaced(
-                ChunkId chunk,
-                String storageClass,
-                RedundancyScheme scheme,
-                long mapEpoch,
-                int lengthBytes,
-                int shardSizeBytes,
-                List<NodeId> nodes,
-                long placedMs) {
-            this(
-                    chunk,
-                    storageClass,
-                    scheme,
-                    mapEpoch,
-                    lengthBytes,
-                    shardSizeBytes,
-                    nodes,
-                    placedMs,
-                    0);
-        }
     }
 
     /**

@@ -207,10 +207,5 @@ public sealed interface StreamEvent {
             nodes = List.copyOf(nodes);
             draining = List.copyOf(draining);
         }
-
-        /** Creates the event without draining nodes. */
-        public NodesDown(long epoch, List<NodeId> nodes, long atMs) {
-            this(epoch, nodes, atMs, List.of());
-        }
     }
 }

@@ -55,48 +55,6 @@ public record Heartbeat(
     /** The scrub progress of a node that has yet to look for shards lost before its start. */
     public static final int UNCHECKED = -2;
 
-    /** Creates a heartbeat for a node with no deleted shards and no gateway reads. */
-    public Heartbeat(
-            NodeId node,
-            NodeLocation location,
-            NodeEndpoint endpoint,
-            long capacityBytes,
-            long usedBytes,
-            int requestsInFlight,
-            long startedMs,
-            long sequence,
-            String degradedReason,
-            String softwareVersion,
-            long atMs,
-            String failedReason,
-            long readP99Us,
-            long writeP99Us,
-            int scrubPermille,
-            long corruptCount) {
-        this(
-                node,
-                location,
-                endpoint,
-                capacityBytes,
-                usedBytes,
-                requestsInFlight,
-                startedMs,
-                sequence,
-                degradedReason,
-                softwareVersion,
-                atMs,
-                failedReason,
-                readP99Us,
-                writeP99Us,
-                scrubPermille,
-                corruptCount,
-                usedBytes,
-                0,
-                0,
-                0,
-                -1);
-    }
-
     /** Returns whether the node has no space for new shards. */
     public boolean isFull() {
         return availableBytes == 0;

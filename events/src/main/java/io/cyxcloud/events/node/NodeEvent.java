@@ -30,12 +30,7 @@ public sealed interface NodeEvent {
      *
      * @param full whether the node has no space for new shards
      */
-    record NodeDegraded(NodeId node, String reason, long atMs, boolean full) implements NodeEvent {
-        /** Creates the event for a node that is not full. */
-        public NodeDegraded(NodeId node, String reason, long atMs) {
-            this(node, reason, atMs, false);
-        }
-    }
+    record NodeDegraded(NodeId node, String reason, long atMs, boolean full) implements NodeEvent {}
 
     /** The node sends heartbeats again and its disks are healthy. */
     record NodeReturned(NodeId node, long atMs) implements NodeEvent {}

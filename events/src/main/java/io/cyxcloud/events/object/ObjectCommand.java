@@ -98,17 +98,6 @@ public sealed interface ObjectCommand {
                     RequestOrigin.UNKNOWN);
         }
 
-        /** Creates a commit of new data. */
-        public CommitObject(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                ObjectVersion version,
-                WriteCondition condition,
-                WriteMethod method) {
-            this(commandId, bucket, key, version, condition, method, 0, List.of());
-        }
-
         /** Creates a commit for PutObject, or for a write that is not an S3 operation. */
         public CommitObject(
                 CommandId commandId,
@@ -116,7 +105,7 @@ public sealed interface ObjectCommand {
                 String key,
                 ObjectVersion version,
                 WriteCondition condition) {
-            this(commandId, bucket, key, version, condition, WriteMethod.PUT);
+            this(commandId, bucket, key, version, condition, WriteMethod.PUT, 0, List.of());
         }
 
         public CommitObject withVersion(ObjectVersion other) {
@@ -456,29 +445,6 @@ public sealed interface ObjectCommand {
             @Nullable String storageClass,
             RequestOrigin origin)
             implements ForVersion {
-        /** Creates the command without an origin. */
-        public RelocateData(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                ExactVersion version,
-                @Nullable StreamId from,
-                ObjectBody body,
-                @Nullable String storageClass) {
-            this(commandId, bucket, key, version, from, body, storageClass, RequestOrigin.UNKNOWN);
-        }
-
-        /** Creates a relocation that keeps the storage class. */
-        public RelocateData(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                ExactVersion version,
-                @Nullable StreamId from,
-                ObjectBody body) {
-            this(commandId, bucket, key, version, from, body, null);
-        }
-
         /** Returns this relocation as a transition to a storage class. */
         public RelocateData asTransitionTo(String target) {
             return new RelocateData(commandId, bucket, key, version, from, body, target, origin);

@@ -309,12 +309,7 @@ public sealed interface ObjectEvent {
             BucketRules rules,
             @Nullable Lifecycle lifecycle,
             @Nullable BucketNotifications notifications)
-            implements ObjectEvent {
-        /** Creates the event without lifecycle or notification configuration. */
-        public BucketRulesApplied(BucketId bucket, BucketRules rules) {
-            this(bucket, rules, null, null);
-        }
-    }
+            implements ObjectEvent {}
 
     /**
      * A snapshot or fork of the bucket was created, confirmed, locked or dropped in this partition.

@@ -25,17 +25,6 @@ public record StreamLabel(
         int chunkSizeBytesMax,
         long atMs,
         int copiedCount) {
-    /** Creates the label of a stream that a client wrote. */
-    public StreamLabel(
-            StreamOrigin origin,
-            String storageClass,
-            WrappedKey key,
-            int chunkSizeBytes,
-            int chunkSizeBytesMax,
-            long atMs) {
-        this(origin, storageClass, key, chunkSizeBytes, chunkSizeBytesMax, atMs, 0);
-    }
-
     /**
      * Reconstructs the manifest that was committed for the stream.
      *

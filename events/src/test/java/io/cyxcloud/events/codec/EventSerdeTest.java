@@ -69,7 +69,9 @@ class EventSerdeTest {
                 1001,
                 101,
                 IntStream.range(0, 14).mapToObj(i -> new NodeId("n" + i)).toList(),
-                1);
+                1,
+                0,
+                List.of());
     }
 
     @Test

@@ -46,7 +46,8 @@ final class RowShape {
                         mapEpoch,
                         plan.chunkBytes(),
                         plan.shardSizeBytes(),
-                        nowMs);
+                        nowMs,
+                        List.of());
     }
 
     int total() {

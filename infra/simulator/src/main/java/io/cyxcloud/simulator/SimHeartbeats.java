@@ -191,7 +191,12 @@ final class SimHeartbeats {
                 0,
                 0,
                 0,
-                0);
+                0,
+                0,
+                0,
+                0,
+                0,
+                -1);
     }
 
     /** Returns whether the cluster map matches the true state of every node. */

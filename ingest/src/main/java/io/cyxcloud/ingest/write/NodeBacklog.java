@@ -31,11 +31,6 @@ final class NodeBacklog {
     private long lastTickNanos;
     private long waitedNanos;
 
-    /** Creates the backlog of a node that never counts as silent. */
-    NodeBacklog(long bytesMax, int graceMs) {
-        this(bytesMax, graceMs, Long.MAX_VALUE);
-    }
-
     NodeBacklog(long bytesMax, int graceMs, long silenceMsMax) {
         this.silenceNanosMax = TimeUnit.MILLISECONDS.toNanos(silenceMsMax);
         this.bytesMax = bytesMax;

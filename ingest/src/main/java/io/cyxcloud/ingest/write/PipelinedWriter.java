@@ -147,7 +147,8 @@ public final class PipelinedWriter implements StreamWriter {
                         key,
                         sizes.firstBytes(),
                         sizes.largestBytes(),
-                        atMs);
+                        atMs,
+                        0);
         return Bytes.copyOf(new LabelCipher(ring).encrypt(stream, label));
     }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class NodeBacklogTest {
-    private final NodeBacklog backlog = new NodeBacklog(10, 1);
+    private final NodeBacklog backlog = new NodeBacklog(10, 1, Long.MAX_VALUE);
 
     @Test
     void aNodeThatProgressesButStaysOverItsLimitIsStalledUntilItCatchesUp() {

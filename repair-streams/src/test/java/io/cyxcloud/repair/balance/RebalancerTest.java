@@ -178,7 +178,12 @@ class RebalancerTest {
                         0,
                         0,
                         0,
-                        0),
+                        0,
+                        usedBytes,
+                        0,
+                        0,
+                        0,
+                        -1),
                 nowMs);
     }
 

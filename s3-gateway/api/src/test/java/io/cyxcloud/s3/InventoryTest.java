@@ -259,7 +259,8 @@ class InventoryTest {
                         SOURCE,
                         BucketSetting.INVENTORY,
                         metadata.setting("stock", BucketSetting.INVENTORY).orElseThrow().document(),
-                        0));
+                        0,
+                        List.of()));
         return Objects.requireNonNull(requested.next(System.currentTimeMillis()));
     }
 

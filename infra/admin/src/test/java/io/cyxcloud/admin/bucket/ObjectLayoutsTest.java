@@ -84,7 +84,8 @@ class ObjectLayoutsTest {
                         "STANDARD",
                         null,
                         null,
-                        false);
+                        false,
+                        null);
         InvocationHandler fake =
                 (_, method, arguments) ->
                         switch (method.getName()) {

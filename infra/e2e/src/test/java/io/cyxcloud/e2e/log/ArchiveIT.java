@@ -500,7 +500,22 @@ class ArchiveIT {
     private static ObjectNotification notification(int number) {
         EventType type = List.of(EventType.values()).getLast();
         return new ObjectNotification(
-                "target", "rule", type, "b", "owner", "key", null, null, null, number, 1);
+                "target",
+                "rule",
+                type,
+                "b",
+                "owner",
+                "key",
+                null,
+                null,
+                null,
+                number,
+                1,
+                null,
+                null,
+                null,
+                null,
+                RequestOrigin.UNKNOWN);
     }
 
     static Heartbeat heartbeat() {
@@ -520,7 +535,12 @@ class ArchiveIT {
                 0,
                 0,
                 0,
-                0);
+                0,
+                0,
+                0,
+                0,
+                0,
+                -1);
     }
 
     private record FailingAfterCreate(BackupStore store) implements BackupStore {

@@ -179,7 +179,12 @@ class BrokerRestartIT {
                         0,
                         0,
                         0,
-                        0);
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        -1);
         try (EventLog log =
                 new EventLog(
                         BrokerLink.access(broker.kafka()), "it", EventLog.Limits.LOW_LATENCY)) {

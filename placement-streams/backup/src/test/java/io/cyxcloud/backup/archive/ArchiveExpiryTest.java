@@ -262,7 +262,16 @@ class ArchiveExpiryTest {
     private static ChunkPlaced placed(int number) {
         List<NodeId> nodes = IntStream.range(0, 6).mapToObj(i -> new NodeId("n" + i)).toList();
         return new ChunkPlaced(
-                chunk(number), "COMPACT", RedundancyScheme.RS_4_2, 1, 4_000, 1_000, nodes, 1);
+                chunk(number),
+                "COMPACT",
+                RedundancyScheme.RS_4_2,
+                1,
+                4_000,
+                1_000,
+                nodes,
+                1,
+                0,
+                List.of());
     }
 
     /** Fails after a number of changes, and checks that a recovery would know the baselines. */

@@ -145,7 +145,9 @@ final class RandomLog {
                                     4_000,
                                     1_000,
                                     NODES,
-                                    timeMs));
+                                    timeMs,
+                                    0,
+                                    List.of()));
             case 1 ->
                     add(
                             Topics.PLACEMENTS,
@@ -296,12 +298,13 @@ final class RandomLog {
     }
 
     private Heartbeat heartbeat(int sequence) {
+        long usedBytes = random.nextInt(1_000_000);
         return new Heartbeat(
                 node(),
                 new NodeLocation("dc1", "r1"),
                 new NodeEndpoint("127.0.0.1", 7_101),
                 1L << 40,
-                random.nextInt(1_000_000),
+                usedBytes,
                 0,
                 1,
                 sequence,
@@ -312,7 +315,12 @@ final class RandomLog {
                 0,
                 0,
                 0,
-                0);
+                0,
+                usedBytes,
+                0,
+                0,
+                0,
+                -1);
     }
 
     private NodeId node() {

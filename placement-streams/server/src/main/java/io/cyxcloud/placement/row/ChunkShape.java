@@ -19,15 +19,4 @@ public record ChunkShape(
     public ChunkShape {
         datacenters = List.copyOf(datacenters);
     }
-
-    /** Creates the parameters of a chunk without a datacenter restriction. */
-    public ChunkShape(
-            String storageClass,
-            RedundancyScheme scheme,
-            long mapEpoch,
-            int lengthBytes,
-            int shardSizeBytes,
-            long placedMs) {
-        this(storageClass, scheme, mapEpoch, lengthBytes, shardSizeBytes, placedMs, List.of());
-    }
 }

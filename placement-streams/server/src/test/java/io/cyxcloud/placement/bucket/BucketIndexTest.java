@@ -100,7 +100,13 @@ class BucketIndexTest {
 
         tables.store(
                 new BucketEvent.BucketConfigured(
-                        Given.command(4), "one", Given.BUCKET, BucketSetting.POLICY, null, 1));
+                        Given.command(4),
+                        "one",
+                        Given.BUCKET,
+                        BucketSetting.POLICY,
+                        null,
+                        1,
+                        List.of()));
         assertThat(indexed("y")).isEmpty();
         delete("one");
         delete("two");

@@ -146,7 +146,7 @@ class LifecycleModelTest {
         assertThat(
                         metadata.execute(
                                 new CreateBucket(
-                                        command(), name, bucket.id, "me", "", nowMs, lock)))
+                                        command(), name, bucket.id, "me", "", nowMs, lock, 0)))
                 .isInstanceOf(BucketDone.class);
         bucket.versioning = lock ? BucketVersioning.ENABLED : BucketVersioning.UNVERSIONED;
         return bucket;
@@ -212,7 +212,9 @@ class LifecycleModelTest {
                 },
                 random.nextInt(4),
                 random.nextInt(3),
-                random.nextInt(3));
+                random.nextInt(3),
+                List.of(),
+                List.of());
     }
 
     private void put(Bucket bucket, String key) {

@@ -42,7 +42,7 @@ class LifecycleSweepTest {
                 new RoutedMetadata(placement.queries(), placement, Duration.ofSeconds(10))) {
             var _ =
                     metadata.execute(
-                            new CreateBucket(command(), "b", Given.BUCKET, "me", "", 1, false));
+                            new CreateBucket(command(), "b", Given.BUCKET, "me", "", 1, false, 0));
             for (int i = 0; i < OBJECTS; i++) {
                 String key = (i % 2 == 0 ? "gone/" : "kept/") + i;
                 var _ =
@@ -103,7 +103,9 @@ class LifecycleSweepTest {
                         new OnDate(0),
                         0,
                         0,
-                        0);
+                        0,
+                        List.of(),
+                        List.of());
         Lifecycle lifecycle =
                 new Lifecycle(
                         List.of(rule),

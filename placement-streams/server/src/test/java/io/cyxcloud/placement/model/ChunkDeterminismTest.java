@@ -121,7 +121,7 @@ class ChunkDeterminismTest {
         }
         if (random.nextInt(20) == 0) {
             List<NodeId> down = StreamWrites.NODES.subList(0, random.nextInt(3));
-            streams.append(new NodesDown(step, down, logMs), logMs);
+            streams.append(new NodesDown(step, down, logMs, List.of()), logMs);
         }
         streams.append(new ObjectWatermark(0, 1, logMs), logMs);
     }

@@ -431,7 +431,8 @@ class NodeFailureModelTest {
                             .map(NodeFailureModelTest::node)
                             .toList();
             placements.append(
-                    new ChunkPlaced(chunk, "COMPACT", SCHEME, 1, 400, 100, nodes, nowMs, nowMs),
+                    new ChunkPlaced(
+                            chunk, "COMPACT", SCHEME, 1, 400, 100, nodes, nowMs, nowMs, List.of()),
                     nowMs);
             Chunk known = new Chunk(nowMs);
             for (int i = 0; i < nodes.size(); i++) {

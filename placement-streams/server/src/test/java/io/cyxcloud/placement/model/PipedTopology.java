@@ -129,7 +129,12 @@ final class PipedTopology implements AutoCloseable {
                 0,
                 0,
                 0,
-                0);
+                0,
+                0,
+                0,
+                0,
+                0,
+                -1);
     }
 
     void stored(int index, int node) {
@@ -153,7 +158,8 @@ final class PipedTopology implements AutoCloseable {
                         100,
                         IntStream.range(0, 6).mapToObj(i -> new NodeId("n" + i)).toList(),
                         1_000_000,
-                        2_000_000_000));
+                        2_000_000_000,
+                        List.of()));
         IntStream.range(0, 6).forEach(i -> stored(i, i));
     }
 }

@@ -12,6 +12,7 @@ import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.query.CompactionReason;
@@ -182,7 +183,9 @@ final class PurgeTest {
                         "secret",
                         currentVersion("secret"),
                         old.firstStream(),
-                        moved));
+                        moved,
+                        null,
+                        RequestOrigin.UNKNOWN));
         assertThat(at.sweep()).isEmpty();
 
         at.erase("secret");

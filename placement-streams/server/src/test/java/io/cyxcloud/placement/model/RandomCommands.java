@@ -129,7 +129,9 @@ public final class RandomCommands {
                         new OnDate(0),
                         random.nextInt(2),
                         random.nextInt(3),
-                        random.nextInt(2));
+                        random.nextInt(2),
+                        List.of(),
+                        List.of());
         return new Lifecycle(List.of(rule), TransitionMinimum.ALL_STORAGE_CLASSES_128K, 1);
     }
 

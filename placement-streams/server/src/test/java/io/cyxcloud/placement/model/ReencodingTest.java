@@ -206,7 +206,8 @@ class ReencodingTest {
                         400,
                         nodes,
                         at.nowMs,
-                        at.nowMs));
+                        at.nowMs,
+                        List.of()));
     }
 
     private void end(int generation, boolean complete) {

@@ -18,6 +18,7 @@ import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CopyLease;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.StreamSlice;
@@ -221,7 +222,9 @@ final class SharedStreamTest {
                         "source",
                         currentVersion("source"),
                         stream,
-                        moved));
+                        moved,
+                        null,
+                        RequestOrigin.UNKNOWN));
 
         erase("source");
 

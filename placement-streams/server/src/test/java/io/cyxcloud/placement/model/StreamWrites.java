@@ -38,7 +38,8 @@ public final class StreamWrites {
                 100,
                 NODES,
                 nowMs,
-                leaseEndMs);
+                leaseEndMs,
+                List.of());
     }
 
     /** Returns the acknowledgement of a shard by the node that {@link #placed} assigns it to. */

@@ -47,7 +47,8 @@ class TransitionTest {
             new LifecycleRule(
                     "c", true, ANY_SIZE, false, null, 0, 0, 0, List.of(TO_GLACIER), List.of());
     private static final LifecycleRule EXPIRY =
-            new LifecycleRule("e", true, ANY_SIZE, false, new AfterDays(5), 0, 0, 0);
+            new LifecycleRule(
+                    "e", true, ANY_SIZE, false, new AfterDays(5), 0, 0, 0, List.of(), List.of());
 
     private PackFixture at;
     private long revision;

@@ -130,7 +130,9 @@ class WrongClockTest {
                         new AfterDays(30),
                         0,
                         0,
-                        0);
+                        0,
+                        List.of(),
+                        List.of());
         Lifecycle lifecycle =
                 new Lifecycle(List.of(rule), TransitionMinimum.ALL_STORAGE_CLASSES_128K, DAY);
         BucketRules rules = new BucketRules(1, BucketVersioning.UNVERSIONED, false, null);

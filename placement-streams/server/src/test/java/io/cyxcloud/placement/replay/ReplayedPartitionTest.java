@@ -208,7 +208,8 @@ class ReplayedPartitionTest {
                         40,
                         nodes,
                         nowMs,
-                        leaseEndMs));
+                        leaseEndMs,
+                        List.of()));
         for (int i = 0; i < random.nextInt(15); i++) {
             pipe(
                     Topics.SHARD_EVENTS,

@@ -219,7 +219,17 @@ class PlacementTopologyTest {
     @Test
     void lifecycleScanExpiresNoncurrentVersions() {
         LifecycleRule rule =
-                new LifecycleRule("r", true, LifecycleFilter.ofPrefix("k"), false, null, 1, 1, 0);
+                new LifecycleRule(
+                        "r",
+                        true,
+                        LifecycleFilter.ofPrefix("k"),
+                        false,
+                        null,
+                        1,
+                        1,
+                        0,
+                        List.of(),
+                        List.of());
         Lifecycle lifecycle =
                 new Lifecycle(List.of(rule), TransitionMinimum.ALL_STORAGE_CLASSES_128K, 1);
         pipe(
@@ -335,7 +345,17 @@ class PlacementTopologyTest {
         pipe(
                 Topics.PLACEMENTS,
                 key,
-                new ChunkPlaced(chunk, "COMPACT", RedundancyScheme.RS_4_2, 1, 400, 100, nodes, 1));
+                new ChunkPlaced(
+                        chunk,
+                        "COMPACT",
+                        RedundancyScheme.RS_4_2,
+                        1,
+                        400,
+                        100,
+                        nodes,
+                        1,
+                        0,
+                        List.of()));
         for (int i = 0; i < 6; i++) {
             pipe(
                     Topics.SHARD_EVENTS,
@@ -364,7 +384,16 @@ class PlacementTopologyTest {
                         Topics.PLACEMENTS,
                         RecordKeys.ofStream(stream),
                         new ChunkPlaced(
-                                chunk, "COMPACT", RedundancyScheme.RS_4_2, 1, 400, 100, nodes, 1));
+                                chunk,
+                                "COMPACT",
+                                RedundancyScheme.RS_4_2,
+                                1,
+                                400,
+                                100,
+                                nodes,
+                                1,
+                                0,
+                                List.of()));
             }
         }
         pipeShardEvent(
@@ -468,7 +497,8 @@ class PlacementTopologyTest {
                         100,
                         nodes,
                         T0,
-                        leaseEndMs));
+                        leaseEndMs,
+                        List.of()));
     }
 
     /** Advances log time and the wall clock, which fires the punctuators. */
@@ -631,7 +661,12 @@ class PlacementTopologyTest {
                             0,
                             0,
                             0,
-                            0));
+                            0,
+                            0,
+                            0,
+                            0,
+                            0,
+                            -1));
         }
     }
 }

@@ -106,7 +106,12 @@ class ReencodeScheduleTest {
                             0,
                             0,
                             0,
-                            0));
+                            0,
+                            usedBytes,
+                            0,
+                            0,
+                            0,
+                            -1));
         }
 
         assertThat(ReencodeSpace.tightNode(map, heartbeats, target, 20_000)).isEmpty();

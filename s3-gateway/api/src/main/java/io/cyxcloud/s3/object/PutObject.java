@@ -27,6 +27,7 @@ import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.S3ErrorMapper;
 import io.cyxcloud.s3.request.VersionParameter;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -80,7 +81,9 @@ public final class PutObject implements OperationHandler {
                                         call.key(),
                                         version,
                                         condition,
-                                        method(call))));
+                                        method(call),
+                                        0,
+                                        List.of())));
         Map<String, String> headers = checksumHeaders(digests.checksums());
         headers.put("ETag", "\"" + written.etag() + "\"");
         headers.putAll(key.responseHeaders());

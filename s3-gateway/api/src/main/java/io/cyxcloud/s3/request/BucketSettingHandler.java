@@ -114,7 +114,8 @@ public record BucketSettingHandler(
                                             next.apply(bucket).orElse(null),
                                             backend.nowMs().getAsLong(),
                                             bucket.bucket(),
-                                            bucket.lastCommand()));
+                                            bucket.lastCommand(),
+                                            List.of()));
             if (!(reply instanceof BucketReply.BucketRejected rejected)
                     || rejected.reason() != Rejection.PRECONDITION_FAILED) {
                 var _ = S3ErrorMapper.done(reply);

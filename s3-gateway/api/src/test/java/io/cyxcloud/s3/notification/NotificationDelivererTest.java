@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.notification.EventType;
 import io.cyxcloud.events.notification.ObjectNotification;
+import io.cyxcloud.events.value.RequestOrigin;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -32,7 +33,12 @@ class NotificationDelivererTest {
                 1L,
                 "e",
                 sequencer,
-                0);
+                0,
+                null,
+                null,
+                null,
+                null,
+                RequestOrigin.UNKNOWN);
     }
 
     /** Every third request fails. Nothing is lost, and each key's notifications stay in order. */

@@ -210,7 +210,7 @@ final class EngineModelTest {
         int segment = random.nextInt(segments.size());
         long size = Files.size(segments.get(segment));
         List<StoredRecord> records = new ArrayList<>();
-        try (SegmentFiles reading = new DiskSegmentFiles(directory.resolve("segments"))) {
+        try (SegmentFiles reading = new DiskSegmentFiles(directory.resolve("segments"), true)) {
             var _ =
                     new SegmentScan(reading)
                             .scan(

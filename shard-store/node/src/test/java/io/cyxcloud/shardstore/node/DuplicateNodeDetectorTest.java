@@ -41,7 +41,12 @@ final class DuplicateNodeDetectorTest {
                 0,
                 0,
                 0,
-                0);
+                0,
+                0,
+                0,
+                0,
+                0,
+                -1);
     }
 
     @Test

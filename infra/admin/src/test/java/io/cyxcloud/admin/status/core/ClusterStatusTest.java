@@ -159,7 +159,14 @@ class ClusterStatusTest {
         }
         ChunkTally tally = new ChunkTally(nodes.stream().map(NodeStatus::info).toList());
         var shape =
-                new ChunkShape("STANDARD", RedundancyScheme.reedSolomon(k, m), 1, 10 * k, 10, 0);
+                new ChunkShape(
+                        "STANDARD",
+                        RedundancyScheme.reedSolomon(k, m),
+                        1,
+                        10 * k,
+                        10,
+                        0,
+                        List.of());
         List<ShardHolder> holders =
                 IntStream.range(0, shards)
                         .mapToObj(i ->

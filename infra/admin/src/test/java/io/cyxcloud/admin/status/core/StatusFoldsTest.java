@@ -317,7 +317,12 @@ class StatusFoldsTest {
                 0,
                 0,
                 0,
-                0);
+                0,
+                used,
+                0,
+                0,
+                0,
+                -1);
     }
 
     private static RepairScheduled command(int chunk, int attempt, int... indexes) {

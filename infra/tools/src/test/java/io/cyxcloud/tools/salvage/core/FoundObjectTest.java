@@ -24,7 +24,7 @@ class FoundObjectTest {
             int name, String key, @Nullable UploadId upload, int part, long atMs) {
         StreamOrigin origin =
                 new StreamOrigin("bucket", key, upload, part, ObjectAttributes.DEFAULT);
-        StreamLabel label = new StreamLabel(origin, "STANDARD", KEY, 100, 100, atMs);
+        StreamLabel label = new StreamLabel(origin, "STANDARD", KEY, 100, 100, atMs, 0);
         return new FoundStream(label.manifest(new StreamId(new UUID(0, name)), 0, 100), label);
     }
 

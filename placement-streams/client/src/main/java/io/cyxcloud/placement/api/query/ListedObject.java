@@ -22,17 +22,6 @@ public record ListedObject(
     /** Creates an entry whose log time is unknown. */
     public ListedObject(
             String key, long sizeBytes, String etag, long modifiedMs, String storageClass) {
-        this(key, sizeBytes, etag, modifiedMs, storageClass, 0);
-    }
-
-    /** Creates an entry that belongs to the bucket owner. */
-    public ListedObject(
-            String key,
-            long sizeBytes,
-            String etag,
-            long modifiedMs,
-            String storageClass,
-            long sinceMs) {
-        this(key, sizeBytes, etag, modifiedMs, storageClass, sinceMs, null, null);
+        this(key, sizeBytes, etag, modifiedMs, storageClass, 0, null, null);
     }
 }

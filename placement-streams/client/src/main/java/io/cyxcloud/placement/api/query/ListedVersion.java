@@ -32,38 +32,6 @@ public record ListedVersion(
         @Nullable ListedChecksum checksum,
         boolean fromUpload,
         @Nullable ReplicationState replication) {
-    /** Sets {@code replication} to null. */
-    public ListedVersion(
-            String key,
-            VersionId id,
-            long sequence,
-            boolean nullVersion,
-            boolean latest,
-            boolean deleteMarker,
-            long sizeBytes,
-            String etag,
-            long modifiedMs,
-            String storageClass,
-            @Nullable String owner,
-            @Nullable ListedChecksum checksum,
-            boolean fromUpload) {
-        this(
-                key,
-                id,
-                sequence,
-                nullVersion,
-                latest,
-                deleteMarker,
-                sizeBytes,
-                etag,
-                modifiedMs,
-                storageClass,
-                owner,
-                checksum,
-                fromUpload,
-                null);
-    }
-
     /** Returns the S3 version id. */
     public VersionName name() {
         VersionName original = ReplicationState.orNone(replication).replicaOf();

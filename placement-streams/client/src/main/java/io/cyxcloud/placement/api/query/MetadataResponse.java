@@ -91,17 +91,6 @@ public sealed interface MetadataResponse {
         public ObjectResponse {
             latestTags = List.copyOf(latestTags);
         }
-
-        /** Creates the response to a read of the current state. */
-        public ObjectResponse(
-                @Nullable ObjectRow row,
-                @Nullable DeletionId fencedBy,
-                @Nullable MarkerRow marker,
-                boolean versioned,
-                @Nullable Expiry expiry,
-                @Nullable CopyLease copyLease) {
-            this(row, fencedBy, marker, versioned, expiry, 0, List.of(), copyLease);
-        }
     }
 
     /**

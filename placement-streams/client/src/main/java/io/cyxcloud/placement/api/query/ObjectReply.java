@@ -31,16 +31,6 @@ public sealed interface ObjectReply {
             checksums = Map.copyOf(checksums);
         }
 
-        /** Creates the reply for a bucket that was never versioned. */
-        public ObjectWritten(
-                VersionId version,
-                String etag,
-                long sizeBytes,
-                long modifiedMs,
-                Map<String, String> checksums) {
-            this(version, etag, sizeBytes, modifiedMs, checksums, null, null, null);
-        }
-
         /** Returns the reply that describes a version. */
         public static ObjectWritten of(ObjectVersion version, @Nullable VersionName name) {
             return new ObjectWritten(

@@ -4,6 +4,7 @@ import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,8 @@ public record StoredVersion(
                 key,
                 new ExactVersion(row.sequence(), row.id()),
                 row.version().body().firstStream(),
-                body);
+                body,
+                null,
+                RequestOrigin.UNKNOWN);
     }
 }

@@ -19,16 +19,6 @@ public record MarkerRow(
         CommandId lastCommand,
         @Nullable ReplicationState replication)
         implements VersionRow {
-    /** Sets {@code replication} to null. */
-    public MarkerRow(
-            VersionId id,
-            long sequence,
-            boolean nullVersion,
-            long modifiedMs,
-            CommandId lastCommand) {
-        this(id, sequence, nullVersion, modifiedMs, lastCommand, null);
-    }
-
     @Override
     public MarkerRow withReplication(ReplicationState value) {
         return new MarkerRow(id, sequence, nullVersion, modifiedMs, lastCommand, value);

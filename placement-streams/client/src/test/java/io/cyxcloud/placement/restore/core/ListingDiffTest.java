@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class ListingDiffTest {
 
     private static ListedObject object(String key, long sinceMs) {
-        return new ListedObject(key, 1, "etag", sinceMs, "STANDARD", sinceMs);
+        return new ListedObject(key, 1, "etag", sinceMs, "STANDARD", sinceMs, null, null);
     }
 
     private static List<KeyChange> changes(List<ListedObject> past, List<ListedObject> present) {

@@ -257,7 +257,8 @@ public final class ObjectFold {
                         event.sequence(),
                         event.nullVersion(),
                         event.atMs(),
-                        event.commandId()));
+                        event.commandId(),
+                        null));
     }
 
     /** Adds a version. It is the newest, unless it is a replica. */

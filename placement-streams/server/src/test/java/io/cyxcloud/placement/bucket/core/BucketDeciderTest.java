@@ -29,6 +29,7 @@ import io.cyxcloud.placement.api.row.BucketState.BucketActive;
 import io.cyxcloud.placement.api.row.BucketState.BucketDeleting;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.core.Decision;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -153,7 +154,7 @@ class BucketDeciderTest {
     @Test
     void createEnablesObjectLockAtomically() {
         CreateBucket locked =
-                new CreateBucket(Given.command(1), "b", Given.BUCKET, "me", "", 100, true);
+                new CreateBucket(Given.command(1), "b", Given.BUCKET, "me", "", 100, true, 0);
         assertThat(rules(when(locked)))
                 .isEqualTo(new BucketRules(1, BucketVersioning.ENABLED, true, null));
         assertThat(requireNonNull(row).isAnnounced()).isFalse();
@@ -203,7 +204,8 @@ class BucketDeciderTest {
                 null,
                 400,
                 Given.BUCKET,
-                Given.command(after));
+                Given.command(after),
+                List.of());
     }
 
     @Test

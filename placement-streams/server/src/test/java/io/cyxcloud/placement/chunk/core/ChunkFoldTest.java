@@ -56,7 +56,9 @@ class ChunkFoldTest {
                 400,
                 100,
                 IntStream.range(0, 6).mapToObj(ChunkFoldTest::node).toList(),
-                1);
+                1,
+                0,
+                List.of());
     }
 
     private static ShardStored stored(int index, int node) {
@@ -120,7 +122,7 @@ class ChunkFoldTest {
     void lrcChunkIsLostWhenAvailableShardsAreUndecodable() {
         List<NodeId> nodes = IntStream.range(0, 16).mapToObj(ChunkFoldTest::node).toList();
         RedundancyScheme scheme = RedundancyScheme.LRC_12_2_2;
-        var _ = when(new ChunkPlaced(CHUNK, "LOCAL", scheme, 1, 1200, 100, nodes, 1));
+        var _ = when(new ChunkPlaced(CHUNK, "LOCAL", scheme, 1, 1200, 100, nodes, 1, 0, List.of()));
         for (int i = 0; i < 13; i++) {
             assertThat(when(stored(i, i))).isEmpty();
         }

@@ -64,7 +64,16 @@ class ShardMoveTest {
         var _ =
                 when(
                         new ChunkPlaced(
-                                CHUNK, "COMPACT", RedundancyScheme.RS_4_2, 1, 400, 100, nodes, 1));
+                                CHUNK,
+                                "COMPACT",
+                                RedundancyScheme.RS_4_2,
+                                1,
+                                400,
+                                100,
+                                nodes,
+                                1,
+                                0,
+                                List.of()));
         IntStream.range(0, 6).forEach(i -> when(stored(i, i)));
     }
 

@@ -40,7 +40,8 @@ class StreamFoldTest {
                                 100,
                                 IntStream.range(0, 6).mapToObj(i -> new NodeId("n" + i)).toList(),
                                 100,
-                                leaseEndMs),
+                                leaseEndMs,
+                                List.of()),
                         LIMITS);
     }
 

@@ -37,7 +37,8 @@ class ExpirationsTest {
             boolean enabled,
             LifecycleFilter filter,
             LifecycleRule.@Nullable Expiration expiration) {
-        return new LifecycleRule(id, enabled, filter, false, expiration, 0, 0, 0);
+        return new LifecycleRule(
+                id, enabled, filter, false, expiration, 0, 0, 0, List.of(), List.of());
     }
 
     private static boolean expires(LifecycleFilter filter) {

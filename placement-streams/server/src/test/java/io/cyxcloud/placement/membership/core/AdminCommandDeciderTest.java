@@ -102,7 +102,12 @@ class AdminCommandDeciderTest {
                 0,
                 0,
                 0,
-                0);
+                0,
+                used.getOrDefault(node(number), 0L),
+                0,
+                0,
+                0,
+                -1);
     }
 
     private static CommandId id() {

@@ -61,7 +61,12 @@ class FailureDetectionTest {
                 0,
                 writeUs.getOrDefault(number, USUAL_US),
                 0,
-                0);
+                0,
+                0,
+                0,
+                0,
+                0,
+                -1);
     }
 
     private List<NodeEvent> run(long durationMs) {

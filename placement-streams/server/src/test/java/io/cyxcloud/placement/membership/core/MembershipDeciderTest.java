@@ -56,7 +56,12 @@ class MembershipDeciderTest {
                 0,
                 0,
                 0,
-                0);
+                0,
+                0,
+                0,
+                0,
+                0,
+                -1);
     }
 
     /** Ticks every 250 ms. Live nodes send a heartbeat once per second. */
@@ -244,7 +249,7 @@ class MembershipDeciderTest {
     void nodeWithDiskErrorsDegradesAndRecovers() {
         var _ = run(1_000, _ -> true);
         assertThat(membership.onHeartbeat(heartbeat(3, "read errors"), nowMs))
-                .containsExactly(new NodeDegraded(id(3), "read errors", nowMs));
+                .containsExactly(new NodeDegraded(id(3), "read errors", nowMs, false));
         assertThat(membership.onHeartbeat(heartbeat(3, "read errors"), nowMs)).isEmpty();
         assertThat(membership.onHeartbeat(heartbeat(3, ""), nowMs))
                 .containsExactly(new NodeReturned(id(3), nowMs));

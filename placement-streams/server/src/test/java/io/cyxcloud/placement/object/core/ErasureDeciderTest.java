@@ -44,7 +44,7 @@ class ErasureDeciderTest {
     private static final long LOG_MS = 4_000;
     private static final BucketRulesApplied VERSIONED =
             new BucketRulesApplied(
-                    BUCKET, new BucketRules(1, BucketVersioning.ENABLED, true, null));
+                    BUCKET, new BucketRules(1, BucketVersioning.ENABLED, true, null), null, null);
 
     private static ObjectState given(ObjectEvent... events) {
         return ObjectFold.apply(ObjectState.EMPTY, Arrays.asList(events));

@@ -62,7 +62,9 @@ class ExpiryDeciderTest {
                 expiration,
                 noncurrent,
                 newer,
-                abort);
+                abort,
+                List.of(),
+                List.of());
     }
 
     private static final LifecycleRule CURRENT = rule(new AfterDays(2), 0, 0, 0);

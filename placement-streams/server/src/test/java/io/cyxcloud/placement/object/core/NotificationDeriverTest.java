@@ -79,7 +79,14 @@ class NotificationDeriverTest {
 
     private static CommitObject commit(long number, WriteMethod method) {
         return new CommitObject(
-                command(number), BUCKET, "k", version(number, 10), new Always(), method);
+                command(number),
+                BUCKET,
+                "k",
+                version(number, 10),
+                new Always(),
+                method,
+                0,
+                List.of());
     }
 
     private static DeleteObject delete(long number, @Nullable VersionName version) {
@@ -89,7 +96,22 @@ class NotificationDeriverTest {
     private static ObjectNotification removed(
             EventType event, @Nullable String version, long sequencer) {
         return new ObjectNotification(
-                "queue", "e", event, "b", "me", "k", version, null, null, sequencer, 9);
+                "queue",
+                "e",
+                event,
+                "b",
+                "me",
+                "k",
+                version,
+                null,
+                null,
+                sequencer,
+                9,
+                null,
+                null,
+                null,
+                null,
+                RequestOrigin.UNKNOWN);
     }
 
     @Test
@@ -122,7 +144,9 @@ class NotificationDeriverTest {
                                 9,
                                 upload,
                                 3,
-                                null));
+                                null,
+                                null,
+                                RequestOrigin.UNKNOWN));
         assertThat(
                         when(
                                 new CommitPart(
@@ -150,7 +174,9 @@ class NotificationDeriverTest {
                                 9,
                                 upload,
                                 null,
-                                null));
+                                null,
+                                null,
+                                RequestOrigin.UNKNOWN));
     }
 
     @Test
@@ -175,7 +201,12 @@ class NotificationDeriverTest {
                                 10L,
                                 version(1, 10).etag(),
                                 100 * 256,
-                                9));
+                                9,
+                                null,
+                                null,
+                                null,
+                                null,
+                                RequestOrigin.UNKNOWN));
         assertThat(when(commit(1, WriteMethod.COPY))).as("a retry").isEmpty();
         assertThat(when(new TagObject(command(2), BUCKET, "k", null, Map.of("a", "b"), 9)))
                 .extracting(ObjectNotification::event)
@@ -216,7 +247,9 @@ class NotificationDeriverTest {
                                 9,
                                 null,
                                 null,
-                                "GLACIER"));
+                                "GLACIER",
+                                null,
+                                RequestOrigin.UNKNOWN));
     }
 
     @Test

@@ -87,7 +87,14 @@ class ObjectDeciderTest {
 
     private static ObjectWritten written(long number) {
         return new ObjectWritten(
-                new VersionId(Given.id(number)), etag(number), 10, 1_000 + number, Map.of());
+                new VersionId(Given.id(number)),
+                etag(number),
+                10,
+                1_000 + number,
+                Map.of(),
+                null,
+                null,
+                null);
     }
 
     private static void assertRejected(
@@ -219,7 +226,14 @@ class ObjectDeciderTest {
         assertThat(decision.reply())
                 .isEqualTo(
                         new ObjectWritten(
-                                new VersionId(Given.id(77)), etag, 10 * MIB + 3, 99, Map.of()));
+                                new VersionId(Given.id(77)),
+                                etag,
+                                10 * MIB + 3,
+                                99,
+                                Map.of(),
+                                null,
+                                null,
+                                null));
         assertThat(decision.events()).hasSize(2);
         assertThat(decision.events().get(0))
                 .isInstanceOfSatisfying(

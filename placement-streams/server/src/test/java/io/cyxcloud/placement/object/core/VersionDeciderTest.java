@@ -68,7 +68,7 @@ class VersionDeciderTest {
             boolean lock,
             @Nullable DefaultRetention byDefault) {
         return new BucketRulesApplied(
-                BUCKET, new BucketRules(revision, versioning, lock, byDefault));
+                BUCKET, new BucketRules(revision, versioning, lock, byDefault), null, null);
     }
 
     private static ObjectState given(ObjectEvent... events) {

@@ -26,15 +26,9 @@ public record Requester(
     /** The user and account id that conditions see for an anonymous request, as in AWS. */
     static final String ANONYMOUS_ID = "anonymous";
 
-    /** Creates a requester with a long-term key, and without a path or tags. */
-    public Requester(
-            @Nullable String ownerId, String userName, String roleName, IdentityPolicies policies) {
-        this(ownerId, userName, roleName, policies, EntityLabels.NONE, 0);
-    }
-
     /** Creates a requester without identity policies. */
     public Requester(@Nullable String ownerId, String userName) {
-        this(ownerId, userName, "", IdentityPolicies.NONE);
+        this(ownerId, userName, "", IdentityPolicies.NONE, EntityLabels.NONE, 0);
     }
 
     /** Returns the requester for a web identity token. The issuer is given without its scheme. */

@@ -48,7 +48,7 @@ class InventoryScheduleTest {
 
     private static BucketEvent configured(BucketInventories inventories) {
         return new BucketConfigured(
-                COMMAND, "b", BUCKET, BucketSetting.INVENTORY, inventories.encode(), 0);
+                COMMAND, "b", BUCKET, BucketSetting.INVENTORY, inventories.encode(), 0, List.of());
     }
 
     /** Finishes all due reports and returns their ids and snapshot times. */

@@ -91,7 +91,9 @@ class LifecycleParserTest {
                                 new AfterDays(3),
                                 0,
                                 0,
-                                0));
+                                0,
+                                List.of(),
+                                List.of()));
     }
 
     @ParameterizedTest

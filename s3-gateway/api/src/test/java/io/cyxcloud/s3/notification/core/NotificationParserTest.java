@@ -145,7 +145,9 @@ class NotificationParserTest {
                         1_000,
                         null,
                         null,
-                        "GLACIER");
+                        "GLACIER",
+                        null,
+                        RequestOrigin.UNKNOWN);
         assertThat(NotificationFormatter.message(notification, "us-east-1"))
                 .contains("\"eventName\":\"LifecycleTransition\"")
                 .contains("{\"transitionEventData\":{\"destinationStorageClass\":\"GLACIER\"}}");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.identity.Entity;
+import io.cyxcloud.events.identity.EntityLabels;
 import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityEvent.EntityChanged;
 import io.cyxcloud.events.identity.IdentityEvent.EntityDeleted;
@@ -80,7 +81,7 @@ class IdentityPoliciesTest {
 
     private PolicyRequest request(Action action, String resource) {
         return new PolicyRequest(
-                new Requester(BOB, "bob", "", store.ofUser("bob")),
+                new Requester(BOB, "bob", "", store.ofUser("bob"), EntityLabels.NONE, 0),
                 action,
                 PolicyRequest.arn(resource),
                 (key, _) ->

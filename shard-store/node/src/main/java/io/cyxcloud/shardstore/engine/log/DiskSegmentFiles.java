@@ -57,10 +57,6 @@ public final class DiskSegmentFiles implements SegmentFiles {
     private final ConcurrentHashMap<Long, FileChannel> readers = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, FileChannel> directReaders = new ConcurrentHashMap<>();
 
-    public DiskSegmentFiles(Path directory) throws IOException {
-        this(directory, true);
-    }
-
     /**
      * Opens the segment directory, creating it if needed.
      *
