@@ -76,6 +76,73 @@ public record StreamRow(
     }
 
     public StreamRow withPack(PackRow newPack, long newReleasedMs) {
+        return withParts(newReleasedMs, newPack, reencoded, shared);
+    }
+
+    public GenerationsRow generations() {
+        return reencoded == null ? GenerationsRow.ORIGINAL : reencoded;
+    }
+
+    public StreamRow withGenerations(GenerationsRow value) {
+        return withParts(releasedMs, pack, value, shared);
+    }
+
+    public SharingRow sharing() {
+        return shared == null ? SharingRow.NONE : shared;
+    }
+
+    public StreamRow withSharing(SharingRow value) {
+        return withParts(releasedMs, pack, reencoded, value);
+    }
+
+    /** Returns the latest release whose owner's history has the stream, Unix ms; 0 if none does. */
+    public long historyMs() {
+        return Math.max(releasedMs, sharing().copyReleasedMs());
+    }
+
+    public StreamRow withNodes(List<NodeId> updatedNodes) {
+        return withProgress(checkMs, phase, nextChunk, dueMs, updatedNodes, deleteRoundCount);
+    }
+
+    public StreamRow withDue(long ms) {
+        return withProgress(checkMs, phase, nextChunk, ms, nodes, deleteRoundCount);
+    }
+
+    public StreamRow withCheck(long ms) {
+        return withProgress(ms, phase, nextChunk, dueMs, nodes, deleteRoundCount);
+    }
+
+    /** Returns this row with another state of its check and its deletion. */
+    public StreamRow withProgress(
+            long newCheckMs,
+            StreamPhase newPhase,
+            int newNextChunk,
+            long newDueMs,
+            List<NodeId> newNodes,
+            int newDeleteRoundCount) {
+        return new StreamRow(
+                owners,
+                sources,
+                chunkCount,
+                leaseEndMs,
+                placed,
+                newCheckMs,
+                releasedMs,
+                newPhase,
+                newNextChunk,
+                newDueMs,
+                newNodes,
+                newDeleteRoundCount,
+                pack,
+                reencoded,
+                shared);
+    }
+
+    private StreamRow withParts(
+            long newReleasedMs,
+            @Nullable PackRow newPack,
+            @Nullable GenerationsRow newReencoded,
+            @Nullable SharingRow newShared) {
         return new StreamRow(
                 owners,
                 sources,
@@ -90,104 +157,7 @@ public record StreamRow(
                 nodes,
                 deleteRoundCount,
                 newPack,
-                reencoded,
-                shared);
-    }
-
-    public GenerationsRow generations() {
-        return reencoded == null ? GenerationsRow.ORIGINAL : reencoded;
-    }
-
-    public StreamRow withGenerations(GenerationsRow value) {
-        return new StreamRow(
-                owners,
-                sources,
-                chunkCount,
-                leaseEndMs,
-                placed,
-                checkMs,
-                releasedMs,
-                phase,
-                nextChunk,
-                dueMs,
-                nodes,
-                deleteRoundCount,
-                pack,
-                value,
-                shared);
-    }
-
-    public SharingRow sharing() {
-        return shared == null ? SharingRow.NONE : shared;
-    }
-
-    public StreamRow withSharing(SharingRow value) {
-        return new StreamRow(
-                owners,
-                sources,
-                chunkCount,
-                leaseEndMs,
-                placed,
-                checkMs,
-                releasedMs,
-                phase,
-                nextChunk,
-                dueMs,
-                nodes,
-                deleteRoundCount,
-                pack,
-                reencoded,
-                value);
-    }
-
-    /** Returns the latest release whose owner's history has the stream, Unix ms; 0 if none does. */
-    public long historyMs() {
-        return Math.max(releasedMs, sharing().copyReleasedMs());
-    }
-
-    public StreamRow withNodes(List<NodeId> updatedNodes) {
-        return with(dueMs, updatedNodes);
-    }
-
-    public StreamRow withDue(long ms) {
-        return with(ms, nodes);
-    }
-
-    public StreamRow withCheck(long ms) {
-        return new StreamRow(
-                owners,
-                sources,
-                chunkCount,
-                leaseEndMs,
-                placed,
-                ms,
-                releasedMs,
-                phase,
-                nextChunk,
-                dueMs,
-                nodes,
-                deleteRoundCount,
-                pack,
-                reencoded,
-                shared);
-    }
-
-    private StreamRow with(long newDueMs, List<NodeId> newNodes) {
-        return new StreamRow(
-                owners,
-                sources,
-                chunkCount,
-                leaseEndMs,
-                placed,
-                checkMs,
-                releasedMs,
-                phase,
-                nextChunk,
-                newDueMs,
-                newNodes,
-                deleteRoundCount,
-                pack,
-                reencoded,
-                shared);
+                newReencoded,
+                newShared);
     }
 }

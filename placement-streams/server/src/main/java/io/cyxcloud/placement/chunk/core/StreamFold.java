@@ -349,24 +349,9 @@ public final class StreamFold {
 
     /** Returns the row after {@link Due#NOTHING} or {@link Due#CHECK}. */
     static StreamRow afterCheck(StreamRow row, long nowMs, GarbageLimits limits) {
-        return withNextDueTime(
-                new StreamRow(
-                        row.owners(),
-                        row.sources(),
-                        row.chunkCount(),
-                        row.leaseEndMs(),
-                        row.placed(),
-                        row.checkMs() <= nowMs ? 0 : row.checkMs(),
-                        row.releasedMs(),
-                        row.phase(),
-                        row.nextChunk(),
-                        row.phase() == StreamPhase.KEPT || isBeingDeleted(row) ? row.dueMs() : 0,
-                        row.nodes(),
-                        row.deleteRoundCount(),
-                        row.pack(),
-                        row.reencoded(),
-                        row.shared()),
-                limits);
+        long checkMs = row.checkMs() <= nowMs ? 0 : row.checkMs();
+        long dueMs = row.phase() == StreamPhase.KEPT || isBeingDeleted(row) ? row.dueMs() : 0;
+        return withNextDueTime(row.withCheck(checkMs).withDue(dueMs), limits);
     }
 
     /**
@@ -455,22 +440,7 @@ public final class StreamFold {
             long dueMs,
             List<NodeId> nodes,
             int deleteAttempts) {
-        return new StreamRow(
-                row.owners(),
-                row.sources(),
-                row.chunkCount(),
-                row.leaseEndMs(),
-                row.placed(),
-                0,
-                row.releasedMs(),
-                phase,
-                nextChunk,
-                Math.max(1, dueMs),
-                nodes,
-                deleteAttempts,
-                row.pack(),
-                row.reencoded(),
-                row.shared());
+        return row.withProgress(0, phase, nextChunk, Math.max(1, dueMs), nodes, deleteAttempts);
     }
 
     /** Returns the time at which a stream without owners may be deleted, or 0 for never. */
