@@ -6,6 +6,7 @@ import io.cyxcloud.billing.usage.core.DayRange;
 import io.cyxcloud.billing.usage.core.StatementMatch;
 import io.cyxcloud.billing.usage.core.UsageStatement;
 import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -18,7 +19,6 @@ import io.cyxcloud.runtime.context.LogHistory;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.DateTimeException;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
@@ -108,7 +108,7 @@ public final class UsageCommand implements Callable<Integer> {
         }
         Map<String, String> names = userNames(kafka);
         List<UsageReport.Line> lines = UsageReport.lines(statements, filter(names));
-        print(text(lines, names));
+        Terminal.write(spec, text(lines, names));
         if (statements.isEmpty()) {
             spec.commandLine()
                     .getErr()
@@ -183,13 +183,13 @@ public final class UsageCommand implements Callable<Integer> {
         long nowMs = System.currentTimeMillis();
         DayRange expired = statements.expired().orElse(null);
         if (expired == null && statements.due(nowMs).isEmpty()) {
-            print("all completed days are already closed\n");
+            Terminal.write(spec, "all completed days are already closed\n");
             return 0;
         }
         statements.closeDue(
                 nowMs,
                 closed ->
-                        print(closed.day() + " closed: " + closed.lines().size() + " accounts\n"));
+                        Terminal.write(spec, closed.day() + " closed: " + closed.lines().size() + " accounts\n"));
         if (expired != null) {
             throw new OperatorException(
                     ("the days from %s to %s cannot be closed, because their events have expired."
@@ -221,7 +221,7 @@ public final class UsageCommand implements Callable<Integer> {
                 closed.end(day).orElseThrow(() -> new OperatorException(day + " is not closed"));
         StatementMatch agreement =
                 StatementMatch.of(closed.statements().getFirst(), statements.recompute(end));
-        print(agreement.text() + "\n");
+        Terminal.write(spec, agreement.text() + "\n");
         return agreement == StatementMatch.NONE ? 1 : 0;
     }
 
@@ -232,11 +232,5 @@ public final class UsageCommand implements Callable<Integer> {
         } catch (DateTimeException e) {
             throw new OperatorException("invalid day '" + text + "': expected 2026-12-21", e);
         }
-    }
-
-    private void print(String text) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.print(text);
-        out.flush();
     }
 }

@@ -1,6 +1,7 @@
 package io.cyxcloud.cli.log;
 
 import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
@@ -60,10 +61,8 @@ public final class DigestCommand implements Callable<Integer> {
                             .formatted(e.getMessage()),
                     e);
         }
-        spec.commandLine()
-                .getOut()
-                .print(json ? DigestReport.json(digests) + "\n" : DigestReport.table(digests));
-        spec.commandLine().getOut().flush();
+        Terminal.write(
+                spec, json ? DigestReport.json(digests) + "\n" : DigestReport.table(digests));
         return 0;
     }
 

@@ -4,6 +4,7 @@ import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.AdminOptions;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.json.Json;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -50,9 +51,9 @@ public final class JobCommand {
                 JobApi.JobList page =
                         client.call(JobApi.LIST, new JobApi.JobsRequest(prefix, after));
                 if (after.isEmpty() && page.jobs().isEmpty() && !json) {
-                    print("no jobs");
+                    Terminal.print(spec, "no jobs");
                 }
-                page.jobs().forEach(job -> print(json ? Json.text(job) : AdminJobs.describe(job)));
+                page.jobs().forEach(job -> Terminal.print(spec, json ? Json.text(job) : AdminJobs.describe(job)));
                 after = page.next();
             }
         }
@@ -96,16 +97,11 @@ public final class JobCommand {
             @Mixin AdminOptions admin,
             @Parameters(index = "0", paramLabel = "JOB", description = ID) String id)
             throws IOException, InterruptedException {
-        print(AdminJobs.describe(admin.call(JobApi.CANCEL, new JobApi.JobId(id))));
+        Terminal.print(spec, AdminJobs.describe(admin.call(JobApi.CANCEL, new JobApi.JobId(id))));
     }
 
     private void update(AdminOptions admin, JobApi.JobUpdate change)
             throws IOException, InterruptedException {
-        print(AdminJobs.describe(admin.call(JobApi.UPDATE, change)));
-    }
-
-    private void print(String line) {
-        spec.commandLine().getOut().println(line);
-        spec.commandLine().getOut().flush();
+        Terminal.print(spec, AdminJobs.describe(admin.call(JobApi.UPDATE, change)));
     }
 }

@@ -7,6 +7,7 @@ import io.cyxcloud.admin.replication.ReplicationApi;
 import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.TargetOptions;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.jobs.replication.ReplicationProgress;
 import java.io.IOException;
@@ -55,7 +56,8 @@ public final class ReplicationCommand {
             @Option(names = "--no-rules", description = "Leave the rules to PutBucketReplication.")
                     boolean noRules)
             throws IOException, InterruptedException {
-        print(
+        Terminal.print(
+                spec,
                 call(
                         admin,
                         ReplicationApi.ADD,
@@ -75,7 +77,7 @@ public final class ReplicationCommand {
                     String bucket)
             throws IOException, InterruptedException {
         var _ = call(admin, ReplicationApi.REMOVE, new ReplicationApi.TargetName(bucket));
-        print(bucket + " is no longer replicated");
+        Terminal.print(spec, bucket + " is no longer replicated");
     }
 
     @Command(
@@ -141,11 +143,6 @@ public final class ReplicationCommand {
     }
 
     private void print(JobApi.Job job) {
-        print(AdminJobs.describe(job));
-    }
-
-    private void print(String line) {
-        spec.commandLine().getOut().println(line);
-        spec.commandLine().getOut().flush();
+        Terminal.print(spec, AdminJobs.describe(job));
     }
 }

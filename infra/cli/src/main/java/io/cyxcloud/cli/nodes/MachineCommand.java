@@ -10,7 +10,6 @@ import io.cyxcloud.machine.core.DiskName;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -45,7 +44,8 @@ public final class MachineCommand {
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws IOException, InterruptedException {
         List<MachineReport> machines = options.call(ClusterApi.MACHINES, None.VALUE).machines();
-        print(
+        Terminal.write(
+                spec,
                 json
                         ? EventJson.lines(machines)
                         : machines.stream()
@@ -67,9 +67,9 @@ public final class MachineCommand {
         if (name == null) {
             ClusterApi.Rows nodes = options.call(ClusterApi.NODES, None.VALUE);
             if (json) {
-                nodes.rows().forEach(node -> print(node + "\n"));
+                nodes.rows().forEach(node -> Terminal.write(spec, node + "\n"));
             } else {
-                print(nodes.report());
+                Terminal.write(spec, nodes.report());
             }
             return 0;
         }
@@ -83,7 +83,7 @@ public final class MachineCommand {
                                 + name
                                 + ": run 'cyxcloud machine disks' to list the disks");
             }
-            print(json ? node.disk() + "\n" : node.report());
+            Terminal.write(spec, json ? node.disk() + "\n" : node.report());
             long endNs = System.nanoTime() + COUNT_TIMEOUT.toNanos();
             while (!json
                     && node.drain() == ClusterApi.DrainState.DRAINING
@@ -93,7 +93,7 @@ public final class MachineCommand {
                 node = client.call(ClusterApi.NODE, request);
             }
             if (!json && node.counted()) {
-                print(node.progress() + "\n");
+                Terminal.write(spec, node.progress() + "\n");
             }
         }
         return 0;
@@ -121,13 +121,13 @@ public final class MachineCommand {
             throws IOException, InterruptedException {
         if (end) {
             var _ = options.call(ClusterApi.END_MAINTENANCE, new ClusterApi.NodeName(name));
-            print(name + " is back in service\n");
+            Terminal.write(spec, name + " is back in service\n");
         } else {
             var _ =
                     options.call(
                             ClusterApi.START_MAINTENANCE,
                             new ClusterApi.Maintenance(name, duration));
-            print("%s is in maintenance for %s\n".formatted(name, duration));
+            Terminal.write(spec, "%s is in maintenance for %s\n".formatted(name, duration));
         }
         return 0;
     }
@@ -181,22 +181,22 @@ public final class MachineCommand {
                                 new ClusterApi.Replace(name, successor, classes));
             }
             if (noWait) {
-                print(name + " is draining\n");
+                Terminal.write(spec, name + " is draining\n");
                 return 0;
             }
             for (String node : nodes) {
                 if (!followDrain(client, node)) {
                     throw new OperatorException("the drain of " + node + " was cancelled");
                 }
-                print(node + " holds no needed shards\n");
+                Terminal.write(spec, node + " holds no needed shards\n");
             }
             if (!isOfServer) {
-                print(name + " is offline: it may be powered off\n");
+                Terminal.write(spec, name + " is offline: it may be powered off\n");
                 return 0;
             }
             awaitLogMoved(client, name);
         }
-        print("%1$s is drained; run 'cyxcloud machine remove %1$s'\n".formatted(name));
+        Terminal.write(spec, "%1$s is drained; run 'cyxcloud machine remove %1$s'\n".formatted(name));
         return 0;
     }
 
@@ -210,7 +210,7 @@ public final class MachineCommand {
                         ? options.call(
                                 ClusterApi.CANCEL_MACHINE_DRAIN, new ClusterApi.MemberName(name))
                         : options.call(ClusterApi.CANCEL_NODE_DRAIN, new ClusterApi.NodeName(name));
-        print(name + " is back in service\n");
+        Terminal.write(spec, name + " is back in service\n");
         return 0;
     }
 
@@ -233,7 +233,7 @@ public final class MachineCommand {
             throws IOException, InterruptedException {
         if (!DiskName.isOfServer(name)) {
             var _ = options.call(ClusterApi.REMOVE_NODE, new ClusterApi.NodeName(name));
-            print(name + " is removed\n");
+            Terminal.write(spec, name + " is removed\n");
             return 0;
         }
         ClusterApi.Removal removal = new ClusterApi.Removal(name, lost);
@@ -246,7 +246,7 @@ public final class MachineCommand {
                 }
             }
             String nextStep = client.call(ClusterApi.REMOVE_MACHINE, removal).nextStep();
-            print(name + " is removed\n" + (nextStep.isEmpty() ? "" : nextStep + "\n"));
+            Terminal.write(spec, name + " is removed\n" + (nextStep.isEmpty() ? "" : nextStep + "\n"));
         }
         return 0;
     }
@@ -266,7 +266,7 @@ public final class MachineCommand {
             }
             if (!node.progress().equals(lastLine)) {
                 lastLine = node.progress();
-                print("%s %s: %s\n".formatted(name, node.health(), lastLine));
+                Terminal.write(spec, "%s %s: %s\n".formatted(name, node.health(), lastLine));
             }
             Thread.sleep(POLL_INTERVAL);
         }
@@ -277,7 +277,7 @@ public final class MachineCommand {
         ClusterApi.MemberName request = new ClusterApi.MemberName(name);
         ClusterApi.MemberState member = client.call(ClusterApi.MACHINE, request);
         if (member.holdsLog()) {
-            print("waiting for the log replicas to move\n");
+            Terminal.write(spec, "waiting for the log replicas to move\n");
         }
         while (member.holdsLog()) {
             boolean wasDraining = member.draining(); // this machine's roster may be behind
@@ -287,11 +287,5 @@ public final class MachineCommand {
                 throw new OperatorException("the drain of " + name + " was cancelled");
             }
         }
-    }
-
-    private void print(String text) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.print(text);
-        out.flush();
     }
 }

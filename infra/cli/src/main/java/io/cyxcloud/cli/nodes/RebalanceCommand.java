@@ -5,7 +5,6 @@ import io.cyxcloud.admin.cluster.ClusterApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,17 +44,11 @@ public final class RebalanceCommand implements Callable<Integer> {
                     options.call(
                             pause ? ClusterApi.PAUSE_REBALANCE : ClusterApi.RESUME_REBALANCE,
                             None.VALUE);
-            print(pause ? "rebalancing is paused\n" : "rebalancing is active\n");
+            Terminal.write(spec, pause ? "rebalancing is paused\n" : "rebalancing is active\n");
             return 0;
         }
         ClusterApi.Balance status = options.call(ClusterApi.REBALANCE, None.VALUE);
-        print(json ? status.balance() + "\n" : status.report());
+        Terminal.write(spec, json ? status.balance() + "\n" : status.report());
         return 0;
-    }
-
-    private void print(String text) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.print(text);
-        out.flush();
     }
 }

@@ -73,7 +73,7 @@ public final class BucketsCommand {
                 var request =
                         new HistoryApi.DiffRequest(scope.bucket, scope.prefix, from, to, after);
                 HistoryApi.Diff page = client.call(HistoryApi.DIFF, request);
-                page.changes().forEach(one -> print(scope.json ? Json.text(one) : describe(one)));
+                page.changes().forEach(one -> Terminal.print(spec, scope.json ? Json.text(one) : describe(one)));
                 after = page.next();
             }
         }
@@ -120,7 +120,7 @@ public final class BucketsCommand {
                         scope.bucket, scope.prefix, null, to, rate, dryRun, !noWait);
         if (noWait) {
             JobApi.Job job = admin.call(HistoryApi.RESTORE, request);
-            print(scope.json ? Json.text(job) : AdminJobs.describe(job));
+            Terminal.print(spec, scope.json ? Json.text(job) : AdminJobs.describe(job));
             return 0;
         }
         CommandLine line = spec.commandLine();
@@ -189,11 +189,6 @@ public final class BucketsCommand {
                             new SnapshotApi.ForkRequest(
                                     parts[0], parts.length == 1 ? null : parts[1], name));
         }
-        print("created " + name + ", a fork of " + source);
-    }
-
-    private void print(String line) {
-        spec.commandLine().getOut().println(line);
-        spec.commandLine().getOut().flush();
+        Terminal.print(spec, "created " + name + ", a fork of " + source);
     }
 }

@@ -7,7 +7,6 @@ import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -78,7 +77,8 @@ public final class HistoryCommand {
             if (!yes && !Terminal.confirm(prompt)) {
                 throw new OperatorException("the history was not trimmed");
             }
-            print(
+            Terminal.print(
+                    spec,
                     "history now starts at "
                             + Instant.ofEpochMilli(client.call(HistoryApi.TRIM, request).fromMs()));
             if (!noWait) {
@@ -97,13 +97,14 @@ public final class HistoryCommand {
             HistoryApi.Space now = client.call(HistoryApi.SPACE, None.VALUE);
             if (now.liveBytes() < last.liveBytes() || now.usedBytes() < last.usedBytes()) {
                 idlePolls = 0;
-                print(progress(before, now));
+                Terminal.print(spec, progress(before, now));
             }
             last = now;
         }
-        print("done: " + progress(before, last));
+        Terminal.print(spec, "done: " + progress(before, last));
         if (last.fullDisks() > 0) {
-            print(
+            Terminal.print(
+                    spec,
                     "Some disks are still full. Delete more objects, old versions or incomplete"
                             + " multipart uploads and trim again, use a shorter --keep, or add"
                             + " capacity. 'cyxcloud status' shows if deletion is on hold.");
@@ -118,11 +119,5 @@ public final class HistoryCommand {
                 Math.max(0, before.usedBytes() - now.usedBytes()) / MIB,
                 now.fullDisks(),
                 now.disks());
-    }
-
-    private void print(String line) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(line);
-        out.flush();
     }
 }

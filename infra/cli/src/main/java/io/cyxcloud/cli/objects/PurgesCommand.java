@@ -8,7 +8,6 @@ import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.runtime.json.EventJson;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -60,14 +59,15 @@ public final class PurgesCommand implements Callable<Integer> {
         try (AdminClient client = admin.open("purges")) {
             if (forgotten != null) {
                 var _ = client.call(ErasureApi.FORGET, new ErasureApi.Instance(forgotten));
-                print(
+                Terminal.print(
+                        spec,
                         "purges no longer wait for "
                                 + forgotten
                                 + ", unless it is running or starts again");
             }
             if (now) {
                 var _ = client.call(ErasureApi.PURGE, None.VALUE);
-                print("purge requested");
+                Terminal.print(spec, "purge requested");
             }
             if (waits) {
                 return follow(client);
@@ -79,11 +79,12 @@ public final class PurgesCommand implements Callable<Integer> {
     private int list(AdminClient client) throws IOException, InterruptedException {
         ErasureApi.Erasures pending = client.call(ErasureApi.LIST, None.VALUE);
         if (json) {
-            print(EventJson.render(pending).toString());
+            Terminal.print(spec, EventJson.render(pending).toString());
             return 0;
         }
         for (ErasureApi.Erasure one : pending.oldest()) {
-            print(
+            Terminal.print(
+                    spec,
                     "%s  bucket %s  %s  by %s"
                             .formatted(
                                     Instant.ofEpochMilli(one.atMs()),
@@ -92,7 +93,7 @@ public final class PurgesCommand implements Callable<Integer> {
                                     one.requestedBy()));
         }
         String cause = pending.waitingFor();
-        print(pending.count() + " pending" + (cause.isEmpty() ? "" : "; waiting for " + cause));
+        Terminal.print(spec, pending.count() + " pending" + (cause.isEmpty() ? "" : "; waiting for " + cause));
         return 0;
     }
 
@@ -100,18 +101,13 @@ public final class PurgesCommand implements Callable<Integer> {
         int status = waiting.await(client, spec.commandLine().getErr());
         if (status == 0) {
             CopyReport report = client.call(ErasureApi.COPIES, None.VALUE);
-            print(
+            Terminal.print(
+                    spec,
                     report.copies().isEmpty()
                             ? "complete"
                             : "complete, except for bytes that copies share");
-            report.lines().forEach(this::print);
+            report.lines().forEach(line -> Terminal.print(spec, line));
         }
         return status;
-    }
-
-    private void print(String line) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(line);
-        out.flush();
     }
 }

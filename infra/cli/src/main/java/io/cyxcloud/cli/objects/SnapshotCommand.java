@@ -57,9 +57,10 @@ public final class SnapshotCommand {
                                 new SnapshotApi.SnapshotRequest(
                                         bucket, name, until == null ? 0 : lockEndMs(until)))
                         .alias();
-        print("created; S3 clients can read it as the bucket " + alias);
+        Terminal.print(spec, "created; S3 clients can read it as the bucket " + alias);
         if (alias.length() > BUCKET_CHARS_MAX) {
-            print(
+            Terminal.print(
+                    spec,
                     "some clients reject a name of more than 63 characters; give them a fork instead");
         }
     }
@@ -78,7 +79,7 @@ public final class SnapshotCommand {
         var _ =
                 admin.call(
                         SnapshotApi.LOCK, new SnapshotApi.SnapshotRequest(bucket, name, untilMs));
-        print(name + " is locked until " + time(untilMs));
+        Terminal.print(spec, name + " is locked until " + time(untilMs));
     }
 
     @Command(
@@ -97,7 +98,7 @@ public final class SnapshotCommand {
         SnapshotApi.Snapshots found =
                 admin.call(SnapshotApi.LIST, new SnapshotApi.SnapshotsRequest(bucket, quick));
         if (json) {
-            found.entries().forEach(one -> print(Documents.toJson(one).toString()));
+            found.entries().forEach(one -> Terminal.print(spec, Documents.toJson(one).toString()));
             return;
         }
         String format =
@@ -109,7 +110,8 @@ public final class SnapshotCommand {
                                         .max()
                                         .orElse(0))
                         + "s  %-8s  %-20s  %11s  %10s  %10s  %s";
-        print(
+        Terminal.print(
+                spec,
                 found.entries().isEmpty()
                         ? "no snapshots; 'cyxcloud bucket snapshot create' takes one"
                         : format.formatted(
@@ -121,7 +123,8 @@ public final class SnapshotCommand {
                                 "EXCLUSIVE",
                                 "LOCKED UNTIL"));
         for (SnapshotApi.Entry one : found.entries()) {
-            print(
+            Terminal.print(
+                    spec,
                     format.formatted(
                             one.name(),
                             one.fork() ? "fork" : "snapshot",
@@ -133,7 +136,7 @@ public final class SnapshotCommand {
                                     : StatusReport.size(one.exclusiveBytes()),
                             one.lockedUntilMs() == 0 ? "-" : time(one.lockedUntilMs())));
         }
-        print(describe(found.schedule()));
+        Terminal.print(spec, describe(found.schedule()));
     }
 
     @Command(
@@ -152,7 +155,7 @@ public final class SnapshotCommand {
             throw new OperatorException("nothing was deleted");
         }
         var _ = admin.call(SnapshotApi.DELETE, new SnapshotApi.SnapshotName(bucket, name));
-        print("deleted " + name);
+        Terminal.print(spec, "deleted " + name);
     }
 
     @Command(
@@ -194,7 +197,7 @@ public final class SnapshotCommand {
             throw new OperatorException("invalid schedule: " + e.getMessage(), e);
         }
         var _ = admin.call(SnapshotApi.SCHEDULE, new SnapshotApi.ScheduleRequest(bucket, schedule));
-        print(describe(schedule));
+        Terminal.print(spec, describe(schedule));
     }
 
     private static long minutes(String text) {
@@ -240,10 +243,5 @@ public final class SnapshotCommand {
 
     private static String time(long ms) {
         return Instant.ofEpochSecond(ms / 1_000).toString();
-    }
-
-    private void print(String line) {
-        spec.commandLine().getOut().println(line);
-        spec.commandLine().getOut().flush();
     }
 }

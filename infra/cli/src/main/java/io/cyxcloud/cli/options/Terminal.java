@@ -62,6 +62,12 @@ public final class Terminal {
         spec.commandLine().getOut().flush();
     }
 
+    /** Prints text that has its own line ends to stdout at once. */
+    public static void write(CommandSpec spec, String text) {
+        spec.commandLine().getOut().print(text);
+        spec.commandLine().getOut().flush();
+    }
+
     /** Prints a line to stderr at once. */
     public static void note(CommandSpec spec, String line) {
         spec.commandLine().getErr().println(line);

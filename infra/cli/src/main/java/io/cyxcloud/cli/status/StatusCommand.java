@@ -10,13 +10,13 @@ import io.cyxcloud.admin.status.StatusReport;
 import io.cyxcloud.admin.status.StatusSource;
 import io.cyxcloud.admin.status.core.HealthVerdict;
 import io.cyxcloud.cli.options.AdminOptions;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.cli.status.StatusSocket.Output;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.server.machine.LocalServer;
 import io.cyxcloud.server.machine.Machine;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,7 +101,7 @@ public final class StatusCommand implements Callable<Integer> {
         try {
             while (true) {
                 Output status = read();
-                print(watch && !json ? CLEAR + status.text() : status.text());
+                Terminal.write(spec, watch && !json ? CLEAR + status.text() : status.text());
                 if (!watch || spec.commandLine().getOut().checkError()) {
                     return status.exitStatus();
                 }
@@ -181,11 +181,5 @@ public final class StatusCommand implements Callable<Integer> {
                             .formatted(server.info().machine().name(), server.info().pid()));
         }
         return output;
-    }
-
-    private void print(String text) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.print(text);
-        out.flush();
     }
 }

@@ -5,6 +5,7 @@ import io.cyxcloud.admin.identity.PolicyApi;
 import io.cyxcloud.admin.identity.UserApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.QuotaOptions;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.runtime.config.ByteSize;
@@ -72,7 +73,8 @@ public final class UserCommand {
                 if (hasKey) {
                     UserKeyCommand.show(spec, client.call(UserApi.CREATE_KEY, key), key, false);
                 } else {
-                    print(
+                    Terminal.print(
+                            spec,
                             "created %s; 'cyxcloud user key create %s' gives it an access key"
                                     .formatted(name, name));
                 }
@@ -116,7 +118,7 @@ public final class UserCommand {
             @Parameters(paramLabel = "NAME", description = "User name.") String name)
             throws InterruptedException, IOException {
         UserApi.User user = admin.call(UserApi.DELETE, new UserApi.Name(name));
-        print("deleted %s; buckets of owner %s stay".formatted(name, user.ownerId()));
+        Terminal.print(spec, "deleted %s; buckets of owner %s stay".formatted(name, user.ownerId()));
         return 0;
     }
 
@@ -156,7 +158,8 @@ public final class UserCommand {
             }
         }
         long limit = quota.bucketCountMax();
-        print(
+        Terminal.print(
+                spec,
                 "%s: %s; bucket limit: %s"
                         .formatted(
                                 name,
@@ -183,13 +186,7 @@ public final class UserCommand {
             throw new OperatorException(size + ": " + e.getMessage(), e);
         }
         var _ = admin.call(UserApi.SET_LOG_LIMIT, new UserApi.LogLimit(limit.bytes()));
-        print("the log of IAM changes is limited to " + limit);
+        Terminal.print(spec, "the log of IAM changes is limited to " + limit);
         return 0;
-    }
-
-    private void print(String line) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(line);
-        out.flush();
     }
 }

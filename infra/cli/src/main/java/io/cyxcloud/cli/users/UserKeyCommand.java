@@ -2,6 +2,7 @@ package io.cyxcloud.cli.users;
 
 import io.cyxcloud.admin.identity.UserApi;
 import io.cyxcloud.cli.options.AdminOptions;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -40,7 +41,7 @@ public final class UserKeyCommand {
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException, IOException {
         List<UserApi.Key> keys = admin.call(UserApi.LIST_KEYS, new UserApi.Name(name)).keys();
-        print(json ? UserReport.json(keys) : UserReport.keys(keys));
+        Terminal.write(spec, json ? UserReport.json(keys) : UserReport.keys(keys));
         return 0;
     }
 
@@ -82,7 +83,8 @@ public final class UserKeyCommand {
     }
 
     private int report(String done, KeyParameter key, UserApi.Name user) {
-        print(
+        Terminal.write(
+                spec,
                 "%s %s of %s; takes effect within seconds%n"
                         .formatted(done, key.accessKey, user.name()));
         return 0;
@@ -101,12 +103,6 @@ public final class UserKeyCommand {
             spec.commandLine().getErr().println("The secret is shown only once.");
             spec.commandLine().getErr().flush();
         }
-        out.flush();
-    }
-
-    private void print(String text) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.print(text);
         out.flush();
     }
 }

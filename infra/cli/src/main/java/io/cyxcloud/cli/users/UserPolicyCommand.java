@@ -4,12 +4,12 @@ import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.identity.PolicyApi;
 import io.cyxcloud.admin.identity.UserApi;
 import io.cyxcloud.cli.options.AdminOptions;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -88,7 +88,7 @@ public final class UserPolicyCommand {
             throws InterruptedException, IOException {
         List<PolicyApi.HeldPolicy> policies =
                 admin.call(target.api().list(), new UserApi.Name(target.name)).policies();
-        print(json ? UserReport.json(policies) : UserReport.text(policies));
+        Terminal.write(spec, json ? UserReport.json(policies) : UserReport.text(policies));
         return 0;
     }
 
@@ -126,7 +126,7 @@ public final class UserPolicyCommand {
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException, IOException {
         List<PolicyApi.Policy> policies = admin.call(PolicyApi.LIST, None.VALUE).policies();
-        print(json ? UserReport.json(policies) : UserReport.catalog(policies));
+        Terminal.write(spec, json ? UserReport.json(policies) : UserReport.catalog(policies));
         return 0;
     }
 
@@ -147,12 +147,12 @@ public final class UserPolicyCommand {
                         PolicyApi.CHECK,
                         new PolicyApi.AccessQuery(
                                 name, action, parts[0], parts.length > 1 ? parts[1] : null));
-        print("%s %s%n".formatted(result.allowed() ? "Allowed." : "Denied.", result.reason()));
+        Terminal.write(spec, "%s %s%n".formatted(result.allowed() ? "Allowed." : "Denied.", result.reason()));
         return result.allowed() ? 0 : 1;
     }
 
     private int report(String done, String policy, EntityParameter target) {
-        print("%s %s of %s; takes effect within seconds%n".formatted(done, policy, target.name));
+        Terminal.write(spec, "%s %s of %s; takes effect within seconds%n".formatted(done, policy, target.name));
         return 0;
     }
 
@@ -164,11 +164,5 @@ public final class UserPolicyCommand {
         } catch (S3Exception e) {
             throw new OperatorException("policy " + file + ": " + e.text(), e);
         }
-    }
-
-    private void print(String text) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.print(text);
-        out.flush();
     }
 }
