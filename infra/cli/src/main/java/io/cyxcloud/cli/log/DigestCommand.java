@@ -3,7 +3,6 @@ package io.cyxcloud.cli.log;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.topic.Topic;
-import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.query.PartitionDigest;
@@ -50,7 +49,7 @@ public final class DigestCommand implements Callable<Integer> {
                 StateDigests state = ProcessContext.stateDigests(config, DEADLINE)) {
             Map<Topic<?>, Integer> counts = link.partitionCounts();
             for (MetadataTable table : MetadataTable.values()) {
-                int count = counts.getOrDefault(sourceTopic(table), 0);
+                int count = counts.getOrDefault(table.input(), 0);
                 for (int partition = 0; partition < count; partition++) {
                     digests.add(state.digest(table, partition));
                 }
@@ -64,14 +63,5 @@ public final class DigestCommand implements Callable<Integer> {
         Terminal.write(
                 spec, json ? DigestReport.json(digests) + "\n" : DigestReport.table(digests));
         return 0;
-    }
-
-    private static Topic<?> sourceTopic(MetadataTable table) {
-        return switch (table) {
-            case BUCKETS -> Topics.BUCKET_COMMANDS;
-            case OBJECTS -> Topics.OBJECT_COMMANDS;
-            case CHUNKS -> Topics.PLACEMENTS;
-            case IDENTITY -> Topics.IDENTITY_COMMANDS;
-        };
     }
 }

@@ -20,10 +20,12 @@ import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.placement.client.RemoteMetadata;
+import io.cyxcloud.placement.client.RoutedMetadata;
+import io.cyxcloud.placement.client.routing.HttpRoute;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.MachineCluster;
@@ -160,7 +162,11 @@ class ManyPartsIT {
         var endpoint = QueryEndpoint.parse(gateway.metadata().query());
         try (EventLog log = new EventLog(cluster.kafka(), "it", EventLog.Limits.LOW_LATENCY);
                 ExecutorService senders = Executors.newFixedThreadPool(CONCURRENCY)) {
-            Metadata metadata = RemoteMetadata.connect(List.of(endpoint), tls, log, CALL_TIMEOUT);
+            Metadata metadata =
+                    new RoutedMetadata(
+                            new HttpRoute(List.of(endpoint), tls),
+                            CommandLog.of(log),
+                            CALL_TIMEOUT);
             BucketId id = metadata.bucket(BUCKET).orElseThrow().bucket();
             List<Future<?>> sent = new ArrayList<>();
             for (int number = 1; number < COUNT; number++) {

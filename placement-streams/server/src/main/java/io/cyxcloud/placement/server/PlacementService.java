@@ -228,7 +228,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
         int owned = 0;
         try {
             for (MetadataTable table : MetadataTable.values()) {
-                partitions += log.partitionCount(StreamsOwners.input(table));
+                partitions += log.partitionCount(table.input());
                 owned += owners.owners(table).size();
             }
         } catch (LogUnavailableException e) {
@@ -278,7 +278,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
                     .forEach((partition, applied) ->
                             futures.add(
                                     endOffsets
-                                            .endOffset(StreamsOwners.input(table), partition)
+                                            .endOffset(table.input(), partition)
                                             .thenApply(end ->
                                                     new PartitionProgress(
                                                             table,

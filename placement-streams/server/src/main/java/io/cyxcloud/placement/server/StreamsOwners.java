@@ -1,7 +1,5 @@
 package io.cyxcloud.placement.server;
 
-import io.cyxcloud.events.topic.Topic;
-import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.query.OwnedPartition;
@@ -52,7 +50,7 @@ final class StreamsOwners implements PartitionOwners {
     @Override
     public List<OwnedPartition> owners(MetadataTable table) {
         Map<Integer, OwnedPartition> owners = new TreeMap<>();
-        String topic = input(table).name();
+        String topic = table.input().name();
         for (StreamsMetadata instance : group.get()) {
             if (instance.port() > 0 && !isSelf(instance)) {
                 for (TopicPartition partition : instance.topicPartitions()) {
@@ -77,14 +75,5 @@ final class StreamsOwners implements PartitionOwners {
 
     private boolean isSelf(StreamsMetadata instance) {
         return instance.host().equals(self.host()) && instance.port() == self.port();
-    }
-
-    static Topic<?> input(MetadataTable table) {
-        return switch (table) {
-            case BUCKETS -> Topics.BUCKET_COMMANDS;
-            case OBJECTS -> Topics.OBJECT_COMMANDS;
-            case CHUNKS -> Topics.PLACEMENTS;
-            case IDENTITY -> Topics.IDENTITY_COMMANDS;
-        };
     }
 }

@@ -33,35 +33,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class ShardServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardServer.class);
-    private static final int THREADS = 2;
     private static final int CLOSE_WAIT_MS_MAX = 2_000;
 
     private final NodeEndpoint bind;
     private final NetThreads threads;
-    private final boolean ownsThreads;
     private final ShardServerContext scope;
     private final ChannelGroup connections =
             new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final List<Channel> listeners = new ArrayList<>();
     private @Nullable LocalListener local;
-
-    /**
-     * Creates a server on both transports with two event loops of its own. Throws the same
-     * exceptions as the other constructors.
-     */
-    public ShardServer(
-            NodeId self, NodeEndpoint bind, ShardHandler handler, ServerLimits limits, TlsFiles tls)
-            throws IOException {
-        this(
-                self,
-                bind,
-                handler,
-                limits,
-                tls,
-                new NetThreads(THREADS, "shard-" + self),
-                true,
-                ServerTransports.both());
-    }
 
     /** Creates a server on both transports with shared event loops, which it does not close. */
     public ShardServer(
@@ -72,7 +52,7 @@ public final class ShardServer implements AutoCloseable {
             TlsFiles tls,
             NetThreads threads)
             throws IOException {
-        this(self, bind, handler, limits, tls, threads, false, ServerTransports.both());
+        this(self, bind, handler, limits, tls, threads, ServerTransports.both());
     }
 
     /**
@@ -90,19 +70,6 @@ public final class ShardServer implements AutoCloseable {
             NetThreads threads,
             ServerTransports transports)
             throws IOException {
-        this(self, bind, handler, limits, tls, threads, false, transports);
-    }
-
-    private ShardServer(
-            NodeId self,
-            NodeEndpoint bind,
-            ShardHandler handler,
-            ServerLimits limits,
-            TlsFiles tls,
-            NetThreads threads,
-            boolean ownsThreads,
-            ServerTransports transports)
-            throws IOException {
         PeerIdentity identity = PeerTls.self(tls);
         if (!identity.equals(new PeerIdentity(PeerRole.DISK, self.value()))) {
             throw new IllegalArgumentException(
@@ -110,7 +77,6 @@ public final class ShardServer implements AutoCloseable {
         }
         this.bind = bind;
         this.threads = threads;
-        this.ownsThreads = ownsThreads;
         ServerCounters counters = new ServerCounters();
         scope =
                 new ShardServerContext(
@@ -212,8 +178,5 @@ public final class ShardServer implements AutoCloseable {
         connections.close().awaitUninterruptibly(CLOSE_WAIT_MS_MAX);
         // Close the UDP socket last, because QUIC connections send their close frames through it.
         listeners.forEach(listener -> listener.close().awaitUninterruptibly(CLOSE_WAIT_MS_MAX));
-        if (ownsThreads) {
-            threads.close();
-        }
     }
 }
