@@ -35,10 +35,20 @@ import org.slf4j.LoggerFactory;
  * last and deleted first. All methods block, and need a stopped broker unless they say otherwise.
  */
 public record BrokerDirectory(Path path) {
+    /** The file with the offset up to which each partition is synced. */
+    public static final String SYNCED = "recovery-point-offset-checkpoint";
+
+    /** The file in a partition's directory that has the id of its topic. */
+    public static final String TOPIC_ID = "partition.metadata";
+
+    /** The topic of the controller's own log, which has one partition. */
+    public static final String CONTROLLER_TOPIC = "__cluster_metadata";
+
     private static final Logger LOG = LoggerFactory.getLogger(BrokerDirectory.class);
     private static final String FORMATTED = "meta.properties";
     private static final String FORMAT_STAGING = "format.part";
     private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
+    private static final String STRAYS = "*-stray";
     private static final String CHECKSUM = "crc32c";
     private static final List<String> IDENTITY =
             List.of("version", "cluster.id", "node.id", "directory.id");
@@ -63,7 +73,7 @@ public record BrokerDirectory(Path path) {
         try {
             return !isIntact(read(path.resolve(FORMATTED)));
         } catch (NoSuchFileException e) {
-            return Files.exists(path.resolve("recovery-point-offset-checkpoint"));
+            return Files.exists(path.resolve(SYNCED));
         }
     }
 
@@ -165,7 +175,7 @@ public record BrokerDirectory(Path path) {
      * is a stray.
      */
     void deleteStrayPartitions() throws IOException {
-        try (var strays = Files.newDirectoryStream(path, "*-stray")) {
+        try (var strays = Files.newDirectoryStream(path, STRAYS)) {
             for (Path stray : strays) {
                 try (var segments = Files.newDirectoryStream(stray, "*.log")) {
                     for (Path segment : segments) {
@@ -187,8 +197,8 @@ public record BrokerDirectory(Path path) {
         Set<String> ids = new HashSet<>();
         try (var partitions = Files.newDirectoryStream(path, "*-*[0-9]")) {
             for (Path partition : partitions) {
-                Path file = partition.resolve("partition.metadata");
-                if (!partition.endsWith("__cluster_metadata-0") && Files.exists(file)) {
+                Path file = partition.resolve(TOPIC_ID);
+                if (!partition.endsWith(CONTROLLER_TOPIC + "-0") && Files.exists(file)) {
                     Optional.ofNullable(read(file).getProperty("topic_id")).ifPresent(ids::add);
                 }
             }
@@ -212,7 +222,7 @@ public record BrokerDirectory(Path path) {
 
     /** Strays may be the log's only copy, and no purge reaches them. */
     void requireNoStrayPartitions() throws IOException {
-        try (var strays = Files.newDirectoryStream(path, "*-stray")) {
+        try (var strays = Files.newDirectoryStream(path, STRAYS)) {
             if (strays.iterator().hasNext()) {
                 throw new OperatorException(
                         ("the controllers do not assign the partitions %s/*-stray to this broker. If they were"

@@ -1,5 +1,6 @@
 package io.cyxcloud.kafka.recovery;
 
+import io.cyxcloud.kafka.broker.BrokerDirectory;
 import io.cyxcloud.kafka.broker.CommitMarks;
 import org.apache.kafka.common.Uuid;
 
@@ -12,7 +13,8 @@ import org.apache.kafka.common.Uuid;
 public record LogPartition(String topic, int index, String topicId, boolean compacted) {
     /** The controller's own log. */
     static final LogPartition CONTROLLER =
-            new LogPartition("__cluster_metadata", 0, Uuid.METADATA_TOPIC_ID.toString(), false);
+            new LogPartition(
+                    BrokerDirectory.CONTROLLER_TOPIC, 0, Uuid.METADATA_TOPIC_ID.toString(), false);
 
     public LogPartition {
         // Another machine supplies the name, which becomes part of a path.

@@ -41,9 +41,9 @@ import org.apache.kafka.raft.ElectionState;
  */
 public record ReplicaFiles(Path root) implements ReplicaSource {
     static final String STARTS = "log-start-offset-checkpoint";
-    static final String SYNCED = "recovery-point-offset-checkpoint";
+    static final String SYNCED = BrokerDirectory.SYNCED;
     static final String COMMITTED = "replication-offset-checkpoint";
-    static final String TOPIC_ID = "partition.metadata";
+    static final String TOPIC_ID = BrokerDirectory.TOPIC_ID;
     static final String TOPIC_ID_FORM = "version: 0\ntopic_id: [\\w-]{22}";
 
     private static final Pattern PARTITION_NAME = Pattern.compile("([\\w.-]+)-(\\d{1,9})");
