@@ -3,6 +3,7 @@ package io.cyxcloud.admin.keys;
 import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.job.JobApi;
+import io.cyxcloud.ingest.keys.KeySet;
 import java.util.List;
 
 /**
@@ -11,7 +12,15 @@ import java.util.List;
  * acknowledgment.
  */
 public final class KeyApi {
-    public record Key(String name, int versionCount, long fromMs, boolean enabled) {}
+    public record Key(String name, int versionCount, long fromMs, boolean enabled) {
+        /** Describes all keys of a set. */
+        public static List<Key> allOf(KeySet keys) {
+            return keys.summaries().stream()
+                    .map(key ->
+                            new Key(key.name(), key.versionCount(), key.fromMs(), key.enabled()))
+                    .toList();
+        }
+    }
 
     /** The keys, and whether a change reaches every machine. */
     public record Keys(List<Key> keys, boolean replicated) {}

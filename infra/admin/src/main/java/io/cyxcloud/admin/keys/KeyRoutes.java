@@ -33,16 +33,9 @@ public final class KeyRoutes {
                         KeyApi.LIST,
                         (_, _) ->
                                 new KeyApi.Keys(
-                                        RetiredKeys.withKeyFile(cluster.config(), KeyFile::read)
-                                                .summaries()
-                                                .stream()
-                                                .map(key ->
-                                                        new KeyApi.Key(
-                                                                key.name(),
-                                                                key.versionCount(),
-                                                                key.fromMs(),
-                                                                key.enabled()))
-                                                .toList(),
+                                        KeyApi.Key.allOf(
+                                                RetiredKeys.withKeyFile(
+                                                        cluster.config(), KeyFile::read)),
                                         access(cluster).server().isPresent())),
                 Route.of(
                         KeyApi.CREATE,

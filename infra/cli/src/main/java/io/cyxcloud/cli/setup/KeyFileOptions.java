@@ -105,16 +105,8 @@ abstract class KeyFileOptions {
         List<KeyApi.Key> list() throws IOException, InterruptedException {
             return usesApi()
                     ? admin.call(KeyApi.LIST, new None()).keys()
-                    : open(passphrase -> KeyFile.read(access().file(), passphrase))
-                            .summaries()
-                            .stream()
-                            .map(key ->
-                                    new KeyApi.Key(
-                                            key.name(),
-                                            key.versionCount(),
-                                            key.fromMs(),
-                                            key.enabled()))
-                            .toList();
+                    : KeyApi.Key.allOf(
+                            open(passphrase -> KeyFile.read(access().file(), passphrase)));
         }
 
         Instant rotate(String name, Duration delay) throws IOException, InterruptedException {
