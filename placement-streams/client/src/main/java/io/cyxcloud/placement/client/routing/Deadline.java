@@ -3,6 +3,7 @@ package io.cyxcloud.placement.client.routing;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.OutOfHistoryException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -58,7 +59,11 @@ public record Deadline(long atNs) {
             if (e.getCause() instanceof OutOfHistoryException outOfHistory) {
                 throw outOfHistory;
             }
-            throw new MetadataUnavailableException(String.valueOf(e.getCause()), e.getCause());
+            // S3 clients see this message, so it leaves out the name of the class.
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw new MetadataUnavailableException(
+                    Objects.requireNonNullElse(cause.getMessage(), "metadata is unavailable"),
+                    cause);
         } catch (TimeoutException e) {
             throw new MetadataUnavailableException("metadata did not respond in time", e);
         } catch (InterruptedException e) {
