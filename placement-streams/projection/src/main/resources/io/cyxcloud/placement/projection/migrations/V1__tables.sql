@@ -1,4 +1,4 @@
--- Relational projection of the event log. All rows are derived from the log; `cyxcloud projection reset` rebuilds them.
+-- Relational projection of the event log. All rows are derived from the log; `cyxcloud projection --reset` rebuilds them.
 
 -- The consumed offset of each partition, committed in the same transaction as the derived rows.
 create table projection_positions (

@@ -1,4 +1,4 @@
--- Rows that were projected earlier have null in the new columns until `cyxcloud projection reset`.
+-- Rows that were projected earlier have null in the new columns until `cyxcloud projection --reset`.
 
 alter table objects add column principal text, add column source_address text, add column request_id text;
 comment on column objects.principal is 'Who wrote the version: an ARN, anonymous, operator:USER or system:TASK';
