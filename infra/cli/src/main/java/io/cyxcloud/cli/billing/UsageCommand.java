@@ -189,7 +189,12 @@ public final class UsageCommand implements Callable<Integer> {
         statements.closeDue(
                 nowMs,
                 closed ->
-                        Terminal.write(spec, closed.day() + " closed: " + closed.lines().size() + " accounts\n"));
+                        Terminal.write(
+                                spec,
+                                closed.day()
+                                        + " closed: "
+                                        + closed.lines().size()
+                                        + " accounts\n"));
         if (expired != null) {
             throw new OperatorException(
                     ("the days from %s to %s cannot be closed, because their events have expired."

@@ -53,7 +53,10 @@ public final class JobCommand {
                 if (after.isEmpty() && page.jobs().isEmpty() && !json) {
                     Terminal.print(spec, "no jobs");
                 }
-                page.jobs().forEach(job -> Terminal.print(spec, json ? Json.text(job) : AdminJobs.describe(job)));
+                page.jobs()
+                        .forEach(job ->
+                                Terminal.print(
+                                        spec, json ? Json.text(job) : AdminJobs.describe(job)));
                 after = page.next();
             }
         }

@@ -196,7 +196,8 @@ public final class MachineCommand {
             }
             awaitLogMoved(client, name);
         }
-        Terminal.write(spec, "%1$s is drained; run 'cyxcloud machine remove %1$s'\n".formatted(name));
+        Terminal.write(
+                spec, "%1$s is drained; run 'cyxcloud machine remove %1$s'\n".formatted(name));
         return 0;
     }
 
@@ -246,7 +247,8 @@ public final class MachineCommand {
                 }
             }
             String nextStep = client.call(ClusterApi.REMOVE_MACHINE, removal).nextStep();
-            Terminal.write(spec, name + " is removed\n" + (nextStep.isEmpty() ? "" : nextStep + "\n"));
+            Terminal.write(
+                    spec, name + " is removed\n" + (nextStep.isEmpty() ? "" : nextStep + "\n"));
         }
         return 0;
     }

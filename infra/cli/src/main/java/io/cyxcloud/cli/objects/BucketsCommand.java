@@ -73,7 +73,9 @@ public final class BucketsCommand {
                 var request =
                         new HistoryApi.DiffRequest(scope.bucket, scope.prefix, from, to, after);
                 HistoryApi.Diff page = client.call(HistoryApi.DIFF, request);
-                page.changes().forEach(one -> Terminal.print(spec, scope.json ? Json.text(one) : describe(one)));
+                page.changes()
+                        .forEach(one ->
+                                Terminal.print(spec, scope.json ? Json.text(one) : describe(one)));
                 after = page.next();
             }
         }

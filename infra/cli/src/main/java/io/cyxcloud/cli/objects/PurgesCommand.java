@@ -93,7 +93,9 @@ public final class PurgesCommand implements Callable<Integer> {
                                     one.requestedBy()));
         }
         String cause = pending.waitingFor();
-        Terminal.print(spec, pending.count() + " pending" + (cause.isEmpty() ? "" : "; waiting for " + cause));
+        Terminal.print(
+                spec,
+                pending.count() + " pending" + (cause.isEmpty() ? "" : "; waiting for " + cause));
         return 0;
     }
 

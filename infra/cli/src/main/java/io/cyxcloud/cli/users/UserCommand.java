@@ -118,7 +118,8 @@ public final class UserCommand {
             @Parameters(paramLabel = "NAME", description = "User name.") String name)
             throws InterruptedException, IOException {
         UserApi.User user = admin.call(UserApi.DELETE, new UserApi.Name(name));
-        Terminal.print(spec, "deleted %s; buckets of owner %s stay".formatted(name, user.ownerId()));
+        Terminal.print(
+                spec, "deleted %s; buckets of owner %s stay".formatted(name, user.ownerId()));
         return 0;
     }
 

@@ -147,12 +147,16 @@ public final class UserPolicyCommand {
                         PolicyApi.CHECK,
                         new PolicyApi.AccessQuery(
                                 name, action, parts[0], parts.length > 1 ? parts[1] : null));
-        Terminal.write(spec, "%s %s%n".formatted(result.allowed() ? "Allowed." : "Denied.", result.reason()));
+        Terminal.write(
+                spec,
+                "%s %s%n".formatted(result.allowed() ? "Allowed." : "Denied.", result.reason()));
         return result.allowed() ? 0 : 1;
     }
 
     private int report(String done, String policy, EntityParameter target) {
-        Terminal.write(spec, "%s %s of %s; takes effect within seconds%n".formatted(done, policy, target.name));
+        Terminal.write(
+                spec,
+                "%s %s of %s; takes effect within seconds%n".formatted(done, policy, target.name));
         return 0;
     }
 

@@ -34,8 +34,7 @@ class DocumentationTest {
     private static final Pattern STRING_LITERAL = Pattern.compile("\"((?:[^\"\\\\\n]|\\\\.)*+)\"");
 
     /** A command that is quoted, or that is a whole line of help. */
-    private static final Pattern ADVICE =
-            Pattern.compile("(?:['`]|^ +)((?:\\./)?cyxcloud [^'`]*)");
+    private static final Pattern ADVICE = Pattern.compile("(?:['`]|^ +)((?:\\./)?cyxcloud [^'`]*)");
 
     private final CommandLine cli = CyxCloud.commandLine();
     private final List<MarkdownPage> pages;

@@ -94,14 +94,14 @@ class SegmentBuilderTest {
                     Topics.OBJECT_COMMANDS,
                     hash,
                     new CommitObject(
-                            commit,
-                            bucket,
-                            key,
-                            version,
-                            new WriteCondition.Always(),
-                            WriteMethod.PUT,
-                            0,
-                            List.of())
+                                    commit,
+                                    bucket,
+                                    key,
+                                    version,
+                                    new WriteCondition.Always(),
+                                    WriteMethod.PUT,
+                                    0,
+                                    List.of())
                             .withOrigin(request));
             add(
                     Topics.OBJECT_EVENTS,

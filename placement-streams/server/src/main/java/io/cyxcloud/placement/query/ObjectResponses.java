@@ -51,8 +51,8 @@ final class ObjectResponses {
                             0,
                             view.tagsSinceSnapshot(find.bucket(), find.key()),
                             found.copyLease());
-            case MarkerRow marker -> new ObjectResponse(
-                    null, fence, marker, versioned, null, 0, List.of(), null);
+            case MarkerRow marker ->
+                    new ObjectResponse(null, fence, marker, versioned, null, 0, List.of(), null);
             case null ->
                     new ObjectResponse(
                             null,

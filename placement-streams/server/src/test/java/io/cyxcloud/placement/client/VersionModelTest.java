@@ -195,8 +195,8 @@ class VersionModelTest {
 
     private Bucket bucket(String name, boolean lock) {
         Bucket bucket = new Bucket(name);
-        CreateBucket create = new CreateBucket(
-                command(), name, bucket.id, "me", "", nowMs, lock, 0);
+        CreateBucket create =
+                new CreateBucket(command(), name, bucket.id, "me", "", nowMs, lock, 0);
         assertThat(metadata.execute(create)).isInstanceOf(BucketDone.class);
         if (lock) {
             bucket.versioning = BucketVersioning.ENABLED;

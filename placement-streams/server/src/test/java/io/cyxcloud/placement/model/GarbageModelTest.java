@@ -222,8 +222,8 @@ class GarbageModelTest {
             if (ending ? step == STEPS : random.nextInt(40) == 0) {
                 Set<NodeId> silent = new TreeSet<>(StreamWrites.NODES);
                 silent.removeIf(_ -> random.nextInt(3) > 0);
-                streams.append(new NodesDown(
-                        step + 1, List.copyOf(silent), nowMs, List.of()), nowMs);
+                streams.append(
+                        new NodesDown(step + 1, List.copyOf(silent), nowMs, List.of()), nowMs);
             }
             if (!late.isEmpty() && random.nextInt(8) == 0) {
                 shards.append(late.removeFirst(), nowMs);

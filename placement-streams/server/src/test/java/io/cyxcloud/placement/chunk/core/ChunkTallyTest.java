@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 
 class ChunkTallyTest {
     private static final RedundancyScheme SCHEME = RedundancyScheme.RS_4_2;
-    private static final ChunkShape SHAPE = new ChunkShape(
-            "COMPACT", SCHEME, 1, 1_000, 250, 0, List.of());
+    private static final ChunkShape SHAPE =
+            new ChunkShape("COMPACT", SCHEME, 1, 1_000, 250, 0, List.of());
     private static final int QUORUM = SCHEME.writeQuorum();
 
     private final long seed = Seeds.next();
