@@ -52,13 +52,14 @@ public final class Moves {
      * Moves items from below one location to below another, and reports each failure.
      *
      * @throws OperatorException before any change, if a move would overwrite a source or another
-     *     move's result
+     *     move's result, or if a source is behind a link to a directory
      */
     public void move(
             TransferLocation from,
             TransferLocation to,
             List<TransferItem> items,
             TransferProgress progress) {
+        Transfers.requireDeletable(from, items);
         Set<TransferLocation> targets = new HashSet<>();
         Set<String> fileNames = new HashSet<>();
         for (TransferItem item : items) {

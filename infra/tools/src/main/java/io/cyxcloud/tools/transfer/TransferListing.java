@@ -5,12 +5,16 @@ import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.core.TransferItem;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.file.FileSystemLoopException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Recursively lists a local directory or an S3 prefix, sorted by name. Blocking. */
 final class TransferListing {
@@ -43,21 +47,36 @@ final class TransferListing {
         add(new TransferItem(name, item.sizeBytes(), item.modifiedMs()));
     }
 
+    /** Follows links. Broken links and special files are listed too, so that their copy fails. */
     private void scan(Path root) throws IOException {
         if (!Files.exists(root)) {
             return;
         }
-        try (Stream<Path> tree = Files.walk(root)) {
-            for (Path file : (Iterable<Path>) tree.filter(Files::isRegularFile)::iterator) {
-                add(
-                        new TransferItem(
-                                root.relativize(file).toString().replace('\\', '/'),
-                                Files.size(file),
-                                Files.getLastModifiedTime(file).toMillis()));
-            }
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
+        Files.walkFileTree(
+                root,
+                Set.of(FileVisitOption.FOLLOW_LINKS),
+                Integer.MAX_VALUE,
+                new SimpleFileVisitor<>() {
+                    @Override
+                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                        add(
+                                new TransferItem(
+                                        root.relativize(file).toString(),
+                                        attributes.size(),
+                                        attributes.lastModifiedTime().toMillis()));
+                        return FileVisitResult.CONTINUE;
+                    }
+
+                    @Override
+                    public FileVisitResult visitFileFailed(Path file, IOException failure)
+                            throws IOException {
+                        if (failure instanceof FileSystemLoopException) {
+                            throw new OperatorException(
+                                    file + " is a link to a directory that contains it; remove it");
+                        }
+                        throw failure;
+                    }
+                });
     }
 
     private void add(TransferItem item) {

@@ -150,16 +150,43 @@ public final class Transfers {
         return switch (location) {
             case Remote remote -> source.find(remote);
             case Local(Path path) -> {
-                if (!Files.isRegularFile(path)) {
-                    throw new OperatorException(
-                            Files.exists(path)
-                                    ? path + " is not a file; use -r to copy a directory"
-                                    : path + " does not exist");
-                }
+                requireFile(path);
                 yield new TransferItem(
                         "", Files.size(path), Files.getLastModifiedTime(path).toMillis());
             }
         };
+    }
+
+    private static void requireFile(Path path) {
+        if (Files.isDirectory(path)) {
+            throw new OperatorException(path + " is not a file; use -r to copy a directory");
+        }
+        if (Files.notExists(path)) {
+            throw new OperatorException(
+                    path + (Files.isSymbolicLink(path) ? " is a broken link" : " does not exist"));
+        }
+        if (!Files.isRegularFile(path)) {
+            throw new OperatorException(path + " is not a regular file, or cannot be reached");
+        }
+    }
+
+    /**
+     * Refuses to delete files behind a link to a directory, because they may be outside the tree or
+     * have another name in it. The location itself may be a link.
+     */
+    static void requireDeletable(TransferLocation location, List<TransferItem> items) {
+        if (!(location instanceof Local(Path root))) {
+            return;
+        }
+        for (TransferItem item : items) {
+            for (Path at = Path.of(item.name()).getParent(); at != null; at = at.getParent()) {
+                if (Files.isSymbolicLink(root.resolve(at))) {
+                    throw new OperatorException(
+                            "%s is a link to a directory, so nothing was deleted. Remove the link, and transfer its target separately"
+                                    .formatted(root.resolve(at)));
+                }
+            }
+        }
     }
 
     /** Copies items from below {@code source} to below {@code target}, and reports each failure. */
@@ -309,6 +336,7 @@ public final class Transfers {
         if (!(target instanceof Remote object)) {
             throw new OperatorException("the source or the target must be s3://BUCKET/KEY");
         }
+        requireFile(file);
         ObjectAttributes attributes =
                 ObjectAttributes.DEFAULT.withMetadata(
                         Map.of("content-type", Mimetype.getInstance().getMimetype(file)), Map.of());
@@ -354,6 +382,7 @@ public final class Transfers {
 
     /** Deletes the given items below a location. */
     public void delete(TransferLocation location, List<TransferItem> items) throws IOException {
+        requireDeletable(location, items);
         switch (location) {
             case Local _ -> {
                 for (TransferItem item : items) {

@@ -2,6 +2,7 @@ package io.cyxcloud.backup.format;
 
 import io.cyxcloud.events.file.DurableFiles;
 import java.io.IOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ public record DirectoryBackupStore(Path root) implements BackupStore {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> tree = Files.walk(directory)) {
+        try (Stream<Path> tree = Files.walk(directory, FileVisitOption.FOLLOW_LINKS)) {
             return tree.filter(Files::isRegularFile)
                     .map(file -> root.relativize(file).toString())
                     .filter(name -> name.startsWith(prefix) && !name.endsWith(".part"))

@@ -59,6 +59,14 @@ class EncryptedBackupStoreTest {
         }
     }
 
+    @Test
+    void listsFilesBehindLinks() throws IOException {
+        assertThat(store("own").create("real/logs/a", CONTENT)).isTrue();
+        Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("real"));
+
+        assertThat(new DirectoryBackupStore(link).list("")).containsExactly("logs/a");
+    }
+
     private BackupStore store(String key) throws IOException {
         return new EncryptedBackupStore(
                 new DirectoryBackupStore(directory), FileKeyProvider.open(directory.resolve(key)));
