@@ -64,10 +64,7 @@ public final class Moves {
         Set<String> fileNames = new HashSet<>();
         for (TransferItem item : items) {
             TransferLocation target = to.resolve(item.name());
-            if (!targets.add(target)) {
-                throw new OperatorException(
-                        "several objects would be moved to " + target + "; nothing was moved");
-            }
+            targets.add(target);
             if (target instanceof Local(Path file)
                     && !fileNames.add(
                             Normalizer.normalize(file.toString(), Normalizer.Form.NFC)

@@ -3,6 +3,8 @@ package io.cyxcloud.tools.transfer;
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A source or destination given on the command line: a local path or {@code s3://BUCKET/KEY}. */
@@ -60,19 +62,19 @@ public sealed interface TransferLocation {
     /**
      * Resolves a relative name against this location.
      *
-     * @throws OperatorException if the name escapes a local directory
+     * @throws OperatorException if a local name could escape the directory, or be another's file
      */
     default TransferLocation resolve(String name) {
         return switch (this) {
             case Remote remote -> new Remote(remote.bucket, remote.asDirectory().key + name);
             case Local(Path path) -> {
                 Path directory = path.toAbsolutePath().normalize();
-                Path found = directory.resolve(name).normalize();
-                if (found.equals(directory) || !found.startsWith(directory)) {
+                if (Stream.of(name.split("/", -1)).anyMatch(Set.of("", ".", "..")::contains)) {
                     throw new OperatorException(
-                            "'" + name + "' is not a valid file name inside " + path);
+                            "'%s' is not a valid file name inside %s; transfer it alone, to another name"
+                                    .formatted(name, path));
                 }
-                yield new Local(found);
+                yield new Local(directory.resolve(name));
             }
         };
     }

@@ -37,4 +37,13 @@ class TransferLocationTest {
                     .isInstanceOf(OperatorException.class);
         }
     }
+
+    /** Such a key would overwrite another's file, which a mirror would then delete as surplus. */
+    @Test
+    void rejectsASecondSpellingOfAFileName() {
+        for (String name : new String[] {"a//b", "a/./b", "./a/b", "c/../a/b"}) {
+            assertThatThrownBy(() -> new Local(Path.of(".")).resolve(name))
+                    .hasMessageContaining("not a valid file name");
+        }
+    }
 }
