@@ -80,7 +80,7 @@ final class Padding {
                 }
                 if (finished == null || count == 0) {
                     progress.accept(
-                            "skipped %,d of %,d truncated offsets"
+                            "padded %,d of %,d offsets before the checkpoint"
                                     .formatted(padding.doneCount.get(), total));
                 }
             }
