@@ -57,10 +57,11 @@ public record ServerInfo(
                 directories);
     }
 
-    /** Returns whether the process still exists. */
+    /** Returns whether the process still runs. A zombie has a pid, but no command line. */
     public boolean runs() {
         return ProcessHandle.of(pid)
                 .filter(found -> Math.abs(startedAtMs(found) - startedAtMs) < START_TOLERANCE_MS)
+                .flatMap(found -> found.info().commandLine())
                 .isPresent();
     }
 

@@ -1,6 +1,7 @@
 package io.cyxcloud.machine.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.machine.core.MachineIdentity;
 import java.io.IOException;
@@ -36,6 +37,24 @@ class ServerInfoTest {
 
         assertThat(run.serverInfo()).contains(server);
         assertThat(DiskLabel.ownerOf(directory)).contains(MACHINE);
+    }
+
+    @Test
+    void aKilledServerDoesNotRunWhileItsParentIgnoresIt() throws IOException {
+        Process parent = new ProcessBuilder("sh", "-c", "sleep 600 & echo $!; exec cat").start();
+        try {
+            long pid = Long.parseLong(parent.inputReader().readLine());
+            ProcessHandle child = ProcessHandle.of(pid).orElseThrow();
+            long startedMs = child.info().startInstant().orElseThrow().toEpochMilli();
+            var server = new ServerInfo(MACHINE, pid, startedMs, "", "", "", "", "", List.of());
+            await().until(server::runs);
+
+            child.destroyForcibly();
+
+            await().until(() -> !server.runs());
+        } finally {
+            parent.destroyForcibly();
+        }
     }
 
     @Test
