@@ -10,7 +10,9 @@ import io.cyxcloud.tools.transfer.Transfers;
 import io.cyxcloud.tools.transfer.core.MirrorPlan;
 import io.cyxcloud.tools.transfer.core.TransferItem;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -88,6 +90,9 @@ public final class MirrorCommand implements Callable<Integer> {
                             .toList());
             return 0;
         }
+        if (target instanceof TransferLocation.Local && !plan.copies().isEmpty()) {
+            awaitNextSecond();
+        }
         Outcome copies = Terminal.copy(spec, transfers, source, target, plan);
         if (copies.failed() > 0) { // Skip deletions if any copy failed.
             Terminal.printResult(spec, json, new Done(copies, plan.sameCount(), 0));
@@ -96,6 +101,19 @@ public final class MirrorCommand implements Callable<Integer> {
         transfers.delete(target, surplus);
         Terminal.printResult(spec, json, new Done(copies, plan.sameCount(), surplus.size()));
         return 0;
+    }
+
+    /**
+     * A file gets its object's listed time, in whole seconds. Once that second is over, any later
+     * overwrite has a later time, and the next run finds it.
+     */
+    private static void awaitNextSecond() throws InterruptedIOException {
+        try {
+            Thread.sleep(Duration.ofSeconds(1));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted before the first download");
+        }
     }
 
     private record Done(Outcome copies, long same, long deleted) {

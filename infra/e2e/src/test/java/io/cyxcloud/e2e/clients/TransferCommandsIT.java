@@ -98,6 +98,33 @@ class TransferCommandsIT {
     }
 
     @Test
+    void mirrorsAnOverwriteThatFollowsAtOnce(TestBucketClient objects) {
+        String url = "s3://" + objects.name();
+        for (String target : List.of(url + "/copy", directory.toString())) {
+            for (String text : List.of("AAAA", "BBBB")) {
+                var _ = objects.put("source/key", text.getBytes(StandardCharsets.UTF_8));
+                assertThat(cli("mirror", url + "/source", target)).contains("1 of 1");
+            }
+        }
+        assertThat(objects.text("copy/key").asUtf8String()).isEqualTo("BBBB");
+        assertThat(directory.resolve("key")).hasContent("BBBB");
+    }
+
+    @Test
+    void doesNotMirrorIntoOrAroundItsSource(TestBucketClient objects) {
+        String outer = "s3://" + objects.name();
+        String inner = outer + "/a";
+        objects.put("a/key", 1);
+
+        assertThat(Commands.output(1, "mirror", "--delete", inner, outer, "--data", data))
+                .contains("overlap");
+        assertThat(Commands.output(1, "mirror", outer, inner, "--data", data)).contains("overlap");
+        var _ = cli("mirror", inner, inner + "b");
+
+        assertThat(objects.keys()).containsExactly("a/key", "ab/key");
+    }
+
+    @Test
     void keepsDirectoryMarkers(TestBucketClient objects) {
         String url = "s3://" + objects.name();
         List.of("a/", "a/empty/").forEach(key -> objects.put(key, 0));

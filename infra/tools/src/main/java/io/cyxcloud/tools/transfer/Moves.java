@@ -105,11 +105,7 @@ public final class Moves {
             throws IOException {
         switch (from) {
             case Local(Path file) -> {
-                TransferItem before = transfers.find(from);
                 transfers.upload(file, to, item, progress);
-                if (!before.equals(transfers.find(from))) {
-                    throw changed(from);
-                }
                 Files.delete(file);
             }
             case Remote object -> {
@@ -121,7 +117,7 @@ public final class Moves {
                 transfers.copyObject(AttributePath.MV, object, before, to, item, progress);
                 // At another store, the condition on a delete covers at most the ETag.
                 if (!before.equals(transfers.read(AttributePath.MV, object, to))) {
-                    throw changed(from);
+                    throw new OperatorException(from + " changed during the copy, and was not deleted");
                 }
                 delete(object, '"' + before.entityTag() + '"');
             }
@@ -166,9 +162,5 @@ public final class Moves {
             }
             delete(object, null);
         }
-    }
-
-    private static OperatorException changed(TransferLocation from) {
-        return new OperatorException(from + " changed during the copy, and was not deleted");
     }
 }

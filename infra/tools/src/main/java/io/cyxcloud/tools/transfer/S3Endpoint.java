@@ -149,7 +149,7 @@ public final class S3Endpoint implements AutoCloseable {
     }
 
     private static TransferItem item(ListedKeyVersion object) {
-        return new TransferItem(object.key(), object.sizeBytes(), object.modifiedMs());
+        return new TransferItem(object.key(), object.sizeBytes(), object.modifiedMs(), object.etag());
     }
 
     /** Requests each page when the stream reaches it. */

@@ -44,7 +44,7 @@ final class TransferListing {
 
     private void add(Remote directory, TransferItem item) {
         String name = item.name().substring(directory.key().length());
-        add(new TransferItem(name, item.sizeBytes(), item.modifiedMs()));
+        add(new TransferItem(name, item.sizeBytes(), item.modifiedMs(), item.etag()));
     }
 
     /** Follows links. Broken links and special files are listed too, so that their copy fails. */
@@ -63,7 +63,7 @@ final class TransferListing {
                                 new TransferItem(
                                         root.relativize(file).toString(),
                                         attributes.size(),
-                                        attributes.lastModifiedTime().toMillis()));
+                                        attributes.lastModifiedTime().toMillis(), ""));
                         return FileVisitResult.CONTINUE;
                     }
 

@@ -38,6 +38,13 @@ public sealed interface TransferLocation {
             return S3Request.of(method, bucket, key).with("versionId", versionId);
         }
 
+        /** Returns whether another prefix is below this one, in a bucket of the same name. */
+        boolean encloses(Remote other) {
+            String outer = asDirectory().key;
+            String inner = other.asDirectory().key;
+            return bucket.equals(other.bucket) && inner.startsWith(outer) && !inner.equals(outer);
+        }
+
         /** Returns this location with a trailing slash, unless it is the entire bucket. */
         public Remote asDirectory() {
             return key.isEmpty() || key.endsWith("/") ? this : new Remote(bucket, key + "/");

@@ -102,8 +102,20 @@ public final class Transfers {
         }
     }
 
-    /** Plans the changes that make {@code target} a mirror of {@code source}. */
+    /**
+     * Plans the changes that make {@code target} a mirror of {@code source}.
+     *
+     * @throws OperatorException if one lies inside the other
+     */
     public MirrorPlan compare(TransferLocation source, TransferLocation target) throws IOException {
+        if (source instanceof Remote from
+                && target instanceof Remote to
+                && (from.encloses(to) || to.encloses(from))
+                && isSameBucket(from.encloses(to) ? to : from)) {
+            throw new OperatorException(
+                    "%s and %s overlap, so a mirror would change its own source. Use cp -r or mv -r"
+                            .formatted(source, target));
+        }
         SortedMap<String, TransferItem> wanted = list(source, target);
         SortedMap<String, TransferItem> present = TransferListing.of(target, endpoint);
         // A prefix that has only its own marker counts as empty.
@@ -152,7 +164,7 @@ public final class Transfers {
             case Local(Path path) -> {
                 requireFile(path);
                 yield new TransferItem(
-                        "", Files.size(path), Files.getLastModifiedTime(path).toMillis());
+                        "", Files.size(path), Files.getLastModifiedTime(path).toMillis(), "");
             }
         };
     }
@@ -332,15 +344,20 @@ public final class Transfers {
         }
     }
 
-    void upload(Path file, TransferLocation target, TransferItem item, TransferProgress progress) {
+    /** Throws if the file changes meanwhile, because the object may then be a mix of both. */
+    void upload(Path file, TransferLocation target, TransferItem item, TransferProgress progress)
+            throws IOException {
         if (!(target instanceof Remote object)) {
             throw new OperatorException("the source or the target must be s3://BUCKET/KEY");
         }
-        requireFile(file);
+        TransferItem before = find(new Local(file));
         ObjectAttributes attributes =
                 ObjectAttributes.DEFAULT.withMetadata(
                         Map.of("content-type", Mimetype.getInstance().getMimetype(file)), Map.of());
         tracked(item, progress, context -> upload(file, object, attributes, context));
+        if (!before.equals(find(new Local(file)))) {
+            throw new OperatorException(file + " changed during the copy; copy it again with cp");
+        }
     }
 
     /** Uploads a file with the given attributes, except for an ACL. */
