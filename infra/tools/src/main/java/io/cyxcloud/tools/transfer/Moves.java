@@ -117,7 +117,8 @@ public final class Moves {
                 transfers.copyObject(AttributePath.MV, object, before, to, item, progress);
                 // At another store, the condition on a delete covers at most the ETag.
                 if (!before.equals(transfers.read(AttributePath.MV, object, to))) {
-                    throw new OperatorException(from + " changed during the copy, and was not deleted");
+                    throw new OperatorException(
+                            from + " changed during the copy, and was not deleted");
                 }
                 delete(object, '"' + before.entityTag() + '"');
             }

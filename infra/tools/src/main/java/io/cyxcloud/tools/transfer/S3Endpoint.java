@@ -149,7 +149,8 @@ public final class S3Endpoint implements AutoCloseable {
     }
 
     private static TransferItem item(ListedKeyVersion object) {
-        return new TransferItem(object.key(), object.sizeBytes(), object.modifiedMs(), object.etag());
+        return new TransferItem(
+                object.key(), object.sizeBytes(), object.modifiedMs(), object.etag());
     }
 
     /** Requests each page when the stream reaches it. */

@@ -63,7 +63,8 @@ final class TransferListing {
                                 new TransferItem(
                                         root.relativize(file).toString(),
                                         attributes.size(),
-                                        attributes.lastModifiedTime().toMillis(), ""));
+                                        attributes.lastModifiedTime().toMillis(),
+                                        ""));
                         return FileVisitResult.CONTINUE;
                     }
 

@@ -95,8 +95,8 @@ class LocalTreeTest {
         assertThatThrownBy(() -> transfers.delete(new Local(tree), items))
                 .hasMessageContaining("nothing was deleted");
         try (TransferProgress progress = progress()) {
-            assertThatThrownBy(
-                            () -> new Moves(transfers).move(new Local(tree), BUCKET, items, progress))
+            assertThatThrownBy(() ->
+                            new Moves(transfers).move(new Local(tree), BUCKET, items, progress))
                     .hasMessageContaining("nothing was deleted");
         }
         assertThat(List.of(first, outside.resolve("file"))).allMatch(Files::exists);
