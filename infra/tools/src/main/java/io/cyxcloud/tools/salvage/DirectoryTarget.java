@@ -42,11 +42,12 @@ public final class DirectoryTarget implements SalvageTarget {
     @Override
     public void store(FoundVersion version, Path file) throws IOException {
         String key = version.origin().key();
+        boolean isMarker = key.endsWith("/") && version.sizeBytes() == 0;
+        String name = isMarker ? key.substring(0, key.length() - 1) : key;
         TransferLocation place =
-                new Local(directory.resolve(version.origin().bucket())).resolve(key);
+                new Local(directory.resolve(version.origin().bucket())).resolve(name);
         if (place instanceof Local(Path target)) {
-            if (key.endsWith("/") && version.sizeBytes() == 0) {
-                // The object is a directory marker.
+            if (isMarker) {
                 DurableFiles.createDirectories(target);
                 return;
             }

@@ -1,6 +1,7 @@
 package io.cyxcloud.tools.salvage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody.Inline;
@@ -40,5 +41,17 @@ class DirectoryTargetTest {
         assertThat(photos.resolve("2026/cat")).hasContent("purr");
         assertThat(Files.getLastModifiedTime(photos.resolve("2026/cat")).toMillis())
                 .isEqualTo(1_000_000);
+    }
+
+    @Test
+    void anotherSpellingOfAKeyDoesNotOverwriteItsFile() throws IOException {
+        DirectoryTarget target = new DirectoryTarget(directory.resolve("restored"));
+        store(target, "a/b", "first");
+
+        for (String key : List.of("a//b", "a/b/")) {
+            assertThatThrownBy(() -> store(target, key, "other"))
+                    .hasMessageContaining("not a valid file name");
+        }
+        assertThat(directory.resolve("restored/photos/a/b")).hasContent("first");
     }
 }
