@@ -1,6 +1,7 @@
 # 3 brokers, 3 metadata instances, 14 disks in 4 datacenters, 2 gateways, repair, a worker
 # and a console, one per container. Run `export COMPOSE_FILE=separate-roles.yaml` and
-# `docker compose up -d`. S3 is then at http://127.0.0.1:9000, and
+# `docker compose up -d`, and the first time `docker compose run --rm topics topics create --new-cluster`.
+# S3 is then at http://127.0.0.1:9000, and
 # `docker compose exec gateway-1 cat /etc/cyxcloud/credentials` prints the key pair.
 # `docker compose run --rm topics status` runs a command as the operator.
 #

@@ -5,6 +5,10 @@ image:
   tag: "" # the chart's appVersion
   pullPolicy: IfNotPresent
 
+# Whether `helm install` begins a new cluster. Without it, empty brokers are taken for brokers that
+# lost their data, and the cluster waits for `cyxcloud recover`.
+newCluster: false
+
 environment: {} # CYXCLOUD_INGEST_BYTES_IN_FLIGHT_MAX: 1GiB, for all processes
 storageClassName: "" # the cluster's default
 clusterDomain: cluster.local

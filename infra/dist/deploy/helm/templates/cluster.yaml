@@ -60,7 +60,7 @@ spec:
         - name: topics
           image: {{ include "cyxcloud.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          args: [topics, create]
+          args: [topics, create{{ if and .Values.newCluster .Release.IsInstall }}, --new-cluster{{ end }}]
           env: {{- include "cyxcloud.environment" . | nindent 12 }}
           securityContext: {{- include "cyxcloud.confined" . | nindent 12 }}
           volumeMounts:

@@ -21,7 +21,5 @@ public enum AlertKind {
     /** A replica of the log is down or behind. */
     LOG_REPLICA_DOWN,
     /** The identity events are close to their size limit, or have reached it. */
-    IDENTITY_LOG_FULL,
-    /** No bucket is served, because too few storage nodes belong to this log. */
-    LOG_UNCONFIRMED
+    IDENTITY_LOG_FULL
 }

@@ -243,7 +243,7 @@ public final class Topics {
     public static final Topic<BindingEvent> LOG_BINDINGS =
             new Topic<>(
                     "cyx.log-bindings",
-                    "the log that each separately run disk belongs to",
+                    "whether the log of separate roles began a new cluster or was restored",
                     BindingEvent.class,
                     Partitioning.ONE,
                     TopicRetention.FOREVER);

@@ -131,12 +131,6 @@ class CyxCloudTest {
     }
 
     @Test
-    void separateMetadataRoleNeedsTheNumberOfDisks() {
-        assertThat(run("role", "metadata")).isEqualTo(1);
-        assertThat(err.toString()).contains("cluster.disksMin is not set");
-    }
-
-    @Test
     void reportsLocationWithoutExport(@TempDir Path directory) {
         assertThat(
                         run(

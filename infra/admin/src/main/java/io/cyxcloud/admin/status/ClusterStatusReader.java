@@ -234,10 +234,6 @@ public final class ClusterStatusReader implements AutoCloseable {
         } else if (count.isPresent()) {
             unknown.add("a metadata partition did not respond" + cause(alertsRead));
         }
-        if (ofPartitions.orElse(List.of()).stream()
-                .anyMatch(one -> one.kind() == AlertKind.LOG_UNCONFIRMED)) {
-            queryEndNs = System.nanoTime(); // no bucket is served
-        }
         Optional<StoredTotals> totals = await(storedRead, queryEndNs);
         Optional<PendingErasures> pending = await(erasuresRead, queryEndNs);
         Optional<LogRedundancy> logReplicas = await(replicasRead, endNs);

@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.recovery;
 
+import io.cyxcloud.server.roles.LogGuard;
 import io.cyxcloud.backup.files.NodeBackup;
 import io.cyxcloud.backup.reconcile.BackupLead;
 import io.cyxcloud.backup.reconcile.LogReconciliation;
@@ -118,24 +119,21 @@ record Reconciliation(
         return Optional.of(new Result(true, lostCount, lostCount == 0 ? null : file.toString()));
     }
 
-    /** An empty log in place of a lost one looks intact, and is rebuilt at once. */
+    /** An empty log in place of a lost one looks intact, but no instance serves it. */
     private void requireServed() throws InterruptedException {
         try (StateCounts metadata = ProcessContext.stateCounts(config, QUERY_TIMEOUT)) {
-            new StartupWatch(SERVICE_TIMEOUT, progress).await(() -> unavailability(metadata));
+            new StartupWatch(SERVICE_TIMEOUT, "see the log of the metadata instances", progress).await(() -> unavailability(metadata));
         }
     }
 
     private static Optional<String> unavailability(StateCounts metadata) {
         try {
-            for (Alert alert : metadata.alerts(MetadataTable.BUCKETS, 1)) {
-                if (alert.kind() == AlertKind.LOG_UNCONFIRMED) {
-                    throw new OperatorException(
-                            "reconciliation cannot restore service: " + alert.message());
-                }
-            }
+            var _ = metadata.alerts(MetadataTable.BUCKETS, 1);
             return Optional.empty();
         } catch (MetadataUnavailableException e) {
-            return Optional.of("the metadata does not respond: " + e.getMessage());
+            return Optional.of(
+                    "the metadata does not respond (%s). %s"
+                            .formatted(e.getMessage(), LogGuard.ADVICE));
         }
     }
 

@@ -53,13 +53,7 @@ public final class RoleCommand implements Callable<Integer> {
         } else {
             LogSetup.toFile(logFile);
         }
-        ConfigLoader settings = config.loader();
-        CyxConfig loaded = settings.load();
-        if (kind == RoleKind.METADATA && !settings.isSet("cluster.disksMin")) {
-            throw new ConfigException(
-                    "cluster.disksMin is not set. Set it to the number of disks in the cluster,"
-                            + " so that a replaced, empty machine is not taken for a new cluster");
-        }
+        CyxConfig loaded = config.loader().load();
         ShutdownSignal stop = ShutdownSignal.install();
         AutoCloseable role;
         try {

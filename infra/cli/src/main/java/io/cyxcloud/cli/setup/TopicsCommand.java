@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.setup;
 
+import io.cyxcloud.server.roles.LogGuard;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.cli.options.ConfigOptions;
 import io.cyxcloud.events.codec.RegistryUnavailableException;
@@ -52,7 +53,14 @@ public final class TopicsCommand {
             description =
                     "Create missing topics, and publish this version's schemas for running"
                             + " processes of earlier versions.")
-    int create(@Mixin BrokerOptions options) throws InterruptedException {
+    int create(
+            @Mixin BrokerOptions options,
+            @Option(
+                            names = "--new-cluster",
+                            description =
+                                    "Declare that the log begins a new cluster, which separate roles wait for. Do this once, by hand: after a loss of the brokers' data, run 'recover' instead.")
+                    boolean isNewCluster)
+            throws InterruptedException {
         CyxConfig.Kafka kafka = options.loadWithConfiguredWait().kafka();
         try (BrokerLink broker = new BrokerLink(kafka)) {
             broker.awaitBroker();
@@ -63,6 +71,12 @@ public final class TopicsCommand {
             }
         }
         publishSchemas(kafka);
+        if (isNewCluster) {
+            System.out.println(
+                    LogGuard.declareNewCluster(BrokerLink.access(kafka))
+                            ? "the log begins a new cluster"
+                            : "the log already belongs to a cluster");
+        }
         return 0;
     }
 

@@ -107,6 +107,12 @@ class HelmChartTest {
     }
 
     @Test
+    void beginsANewClusterOnlyOnRequest() {
+        assertThat(release().call()).doesNotContain("--new-cluster");
+        assertThat(release().set("newCluster", true).call()).contains("--new-cluster");
+    }
+
+    @Test
     void rejectsInvalidValues() {
         assertThatThrownBy(() -> release().set("disk.storage", "much").call())
                 .hasMessageContaining("storage");

@@ -99,50 +99,30 @@ class SeparateRolesIT {
     private static void assertEmptyLogServesNothing(SeparateRoles cluster, String export)
             throws Exception {
         cluster.stop("metadata");
-        CommandProcess survivor = cluster.startProcess("metadata");
+        cluster.stop("dc2-n1");
+        var survivors = List.of(cluster.startProcess("metadata"), cluster.startProcess("dc2-n1"));
         var _ = Commands.output("log", "export", "--to", export, cluster.option());
-        survivor.await(() -> cluster.isReady("metadata"));
+        survivors.getFirst().await(() -> cluster.isReady("metadata") && cluster.isReady("dc2-n1"));
         cluster.replaceLog();
-        survivor.await(() -> survivor.output().contains("the brokers have another log"));
+        for (CommandProcess survivor : survivors) {
+            assertThat(survivor.awaitExitCode()).isNotZero();
+            assertThat(survivor.output()).contains("the brokers have another log");
+        }
         cluster.stop("metadata");
+        cluster.stop("dc2-n1");
+        assertThatThrownBy(() -> cluster.start("dc2-n1"))
+                .hasMessageContainingAll("belongs to log", "cyxcloud recover");
 
-        CommandProcess refused = cluster.startProcess("metadata");
-        assertThat(refused.awaitExitCode()).isNotZero();
-        assertThat(refused.output()).contains("belongs to log", "cyxcloud recover");
-        cluster.stop("metadata");
-
-        // The machine with the broker, the state and one node was replaced.
+        // The brokers, the state and every disk that runs were replaced.
         DirectoryTree.delete(cluster.directory().resolve("state"));
         DirectoryTree.delete(cluster.nodeDirectory("dc1-n1"));
-        var _ = cluster.startProcess("metadata");
-        assertThatThrownBy(() -> cluster.start("dc2-n1")).hasMessageContaining("belongs to log");
         cluster.start("dc1-n1");
-        cluster.awaitHealthy(1);
-        CyxConfig config = cluster.configuration(PeerRole.OPERATOR).load();
-        try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
-            Awaitility.await("the reason")
-                    .atMost(TestServer.WAIT_MAX)
-                    .untilAsserted(() ->
-                            assertThatThrownBy(() -> context.metadata(config).bucket(BUCKET))
-                                    .hasMessageContaining("1 of 2 disks belong to another log"));
-        }
-        Awaitility.await("the alert")
-                .atMost(TestServer.WAIT_MAX)
-                .untilAsserted(() ->
-                        assertThat(Commands.output(2, "status", cluster.option()))
-                                .contains("belong to another log")
-                                .doesNotContain("lost records", "is paused"));
-        assertThat(Commands.output(1, "recover", cluster.option()))
-                .contains("cannot restore service", "cyxcloud recover");
-        assertThat(
-                        Commands.output(
-                                1,
-                                "recover",
-                                "--force",
-                                "--yes",
-                                "--accept-loss",
-                                cluster.option()))
-                .contains("cannot restore service", "cyxcloud recover");
+        CommandProcess waiting =
+                cluster.startProcess("metadata", "cluster.disksMin=1", "kafka.waitMax=3s");
+        assertThat(waiting.awaitExitCode()).isNotZero();
+        assertThat(waiting.output())
+                .contains("the log is empty", "cyxcloud recover", "--new-cluster");
+        assertThat(Commands.output(2, "status", cluster.option())).doesNotContain("HEALTHY");
 
         cluster.stop("metadata");
         cluster.replaceLog();
@@ -151,6 +131,7 @@ class SeparateRolesIT {
                         "recover", "--yes", "--accept-loss", "--from", export, cluster.option());
         var _ = cluster.startProcess("metadata");
         cluster.start("dc2-n1");
+        CyxConfig config = cluster.configuration(PeerRole.OPERATOR).load();
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
             Awaitility.await("the restored bucket")
                     .atMost(TestServer.WAIT_MAX)

@@ -71,7 +71,7 @@ public final class LogPermissions {
             // A node reads heartbeats to detect another process that uses its id.
             case DISK ->
                     client().read(Topics.NODE_COMMANDS, Topics.HEARTBEATS, Topics.LOG_BINDINGS)
-                            .write(Topics.HEARTBEATS, Topics.SHARD_EVENTS, Topics.LOG_BINDINGS)
+                            .write(Topics.HEARTBEATS, Topics.SHARD_EVENTS)
                             .add(GROUP, Scope.OWN, "cyx-node-", READ)
                             .any(CLUSTER, IDEMPOTENT_WRITE);
             case GATEWAY ->

@@ -45,7 +45,7 @@ public record RequiredTopic(
                     Topics.SCHEMAS,
                     "limited: " + new ByteSize(LoggedSchemas.BYTES_MAX),
                     Topics.LOG_BINDINGS,
-                    "limited: one record per disk and log",
+                    "limited: one record",
                     Topics.LOG_INTEGRITY,
                     "truncated: %d records before the last incident"
                             .formatted(IntegrityState.RECORDS_KEPT));

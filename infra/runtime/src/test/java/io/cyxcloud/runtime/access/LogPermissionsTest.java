@@ -19,8 +19,7 @@ class LogPermissionsTest {
     @Test
     void aNodeWritesNoCommandAndReadsNoObjectOrUser() {
         assertThat(topics(PeerRole.DISK, AclOperation.WRITE))
-                .containsExactlyInAnyOrder(
-                        Topics.HEARTBEATS, Topics.SHARD_EVENTS, Topics.LOG_BINDINGS);
+                .containsExactlyInAnyOrder(Topics.HEARTBEATS, Topics.SHARD_EVENTS);
         assertThat(topics(PeerRole.DISK, AclOperation.READ))
                 .containsExactlyInAnyOrder(
                         Topics.NODE_COMMANDS,

@@ -3,7 +3,6 @@ package io.cyxcloud.server.roles;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.integrity.BindingEvent;
 import io.cyxcloud.events.integrity.BindingEvent.LogRestored;
-import io.cyxcloud.events.integrity.BindingEvent.NodeBound;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
@@ -28,11 +27,9 @@ final class LogBindings {
     private static final Logger LOG = LoggerFactory.getLogger(LogBindings.class);
     private static final String MARKER_PREFIX = "log-id-";
     private static final String FORMER = "former-";
-    private static final String ADVICE =
-            "Correct kafka.bootstrapServers. If the brokers lost their data, stop all roles, empty the brokers, and run 'cyxcloud recover' with the disks' directories";
 
     private final String logId;
-    private final Map<NodeId, String> nodes = new HashMap<>();
+    private boolean isDeclared;
     private boolean isRestored;
 
     LogBindings(String logId) {
@@ -40,43 +37,22 @@ final class LogBindings {
     }
 
     void apply(BindingEvent event) {
-        switch (event) {
-            case NodeBound bound -> nodes.put(bound.node(), bound.logId());
-            case LogRestored _ -> isRestored = true;
-        }
+        isDeclared = true;
+        isRestored |= event instanceof LogRestored;
     }
 
-    boolean contains(NodeBound event) {
-        return event.logId().equals(nodes.get(event.node()));
-    }
-
-    /**
-     * Returns why the log must not be served; empty if it may. A member without a binding has been
-     * running since before the log was created.
-     *
-     * @param nodesMin the cluster's configured size; nodes that have not started may have data
-     */
-    Optional<String> hold(Collection<NodeId> members, int nodesMin) {
-        long ownCount = nodes.values().stream().filter(logId::equals).count();
-        long count = Stream.concat(members.stream(), nodes.keySet().stream()).distinct().count();
-        if (isRestored || 2 * ownCount > Math.max(count, nodesMin)) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                count == ownCount
-                        ? "the log is new, and only %d of %d disks (cluster.disksMin) have started"
-                                .formatted(count, nodesMin)
-                        : "%d of %d disks belong to another log. %s"
-                                .formatted(count - ownCount, count, ADVICE));
+    /** Returns whether an operator has created or restored this log. */
+    boolean isDeclared() {
+        return isDeclared;
     }
 
     /**
      * Binds the directories to this log, unless one belongs to another that it does not replace. A
      * failing directory is skipped while another works. Blocking.
      *
-     * @return the id of their log
+     * @throws OperatorException if one belongs to another log
      */
-    String bind(List<Path> directories) throws IOException {
+    void bind(List<Path> directories) throws IOException {
         List<Path> others = new ArrayList<>();
         List<IOException> failures = new ArrayList<>();
         for (Path directory : directories) {
@@ -92,8 +68,12 @@ final class LogBindings {
                 directories.stream()
                         .anyMatch(one -> Files.exists(one.resolve(FORMER + MARKER_PREFIX + logId)));
         if (!others.isEmpty() && (!isRestored || isSuperseded)) {
-            return String.valueOf(others.getFirst().getFileName())
-                    .substring(MARKER_PREFIX.length());
+            String boundId =
+                    String.valueOf(others.getFirst().getFileName())
+                            .substring(MARKER_PREFIX.length());
+            throw new OperatorException(
+                    "the data in %s belongs to log %s, but the brokers have another log, %s. No data was changed. Check kafka.bootstrapServers. %s. Keep this data for the recovery; a new cluster needs other, empty directories"
+                            .formatted(directories, boundId, logId, LogGuard.ADVICE));
         }
 
         failures.clear();
@@ -106,7 +86,6 @@ final class LogBindings {
             }
         }
         requireOneWorking(directories, failures);
-        return logId;
     }
 
     private static void requireOneWorking(List<Path> directories, List<IOException> failures)
@@ -137,14 +116,5 @@ final class LogBindings {
             throw e.getCause();
         }
         return found;
-    }
-
-    /** Throws {@link OperatorException} unless the directories' log is this one. */
-    void requireOwn(List<Path> directories, String boundId) {
-        if (!boundId.equals(logId)) {
-            throw new OperatorException(
-                    "the data in %s belongs to log %s, but the brokers have log %s. No data was changed. %s. Keep this data for the recovery; a new cluster needs other, empty directories"
-                            .formatted(directories, boundId, logId, ADVICE));
-        }
     }
 }

@@ -1,132 +1,154 @@
 package io.cyxcloud.server.roles;
 
 import io.cyxcloud.backup.format.LogIdentity;
-import io.cyxcloud.events.integrity.BindingEvent;
-import io.cyxcloud.events.integrity.BindingEvent.NodeBound;
+import io.cyxcloud.backup.restore.LogWriter;
+import io.cyxcloud.events.integrity.BindingEvent.LogCreated;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.runtime.config.CyxConfig;
-import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.log.BrokerLink;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps separate roles from serving an empty log in place of a lost one. A server needs no guard,
- * because its disks' labels name their log. Thread-safe.
+ * Keeps separate roles from using an empty log in place of a lost one. Nothing on empty brokers and
+ * empty disks tells a new cluster from a replaced one, so an operator must declare a new log, once.
+ * Each directory then records its log, and its role stops if the brokers have another. A server
+ * needs no guard, because its disks' labels name their log. Thread-safe.
  */
-final class LogGuard {
+public final class LogGuard implements AutoCloseable {
+    /** What to do about a lost log, as a sentence without its full stop. */
+    public static final String ADVICE =
+            "If the brokers lost their data, stop all roles, empty the brokers, and run 'cyxcloud recover' with the disks' directories";
+
     private static final Logger LOG = LoggerFactory.getLogger(LogGuard.class);
 
-    private final LogBindings bindings;
-    private final int nodesMin;
-    private List<NodeId> members = List.of();
-    private volatile Optional<String> hold = Optional.empty();
+    /** Far shorter than the grace period after which a shard that the log lacks is deleted. */
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
-    private LogGuard(LogBindings bindings, int nodesMin) {
-        this.nodesMin = nodesMin;
-        this.bindings = bindings;
+    private final KafkaAccess kafka;
+    private final List<Path> directories;
+    private final Admin admin;
+    private volatile String logId = "";
+    private volatile boolean isClosed;
+
+    private LogGuard(KafkaAccess kafka, List<Path> directories) {
+        this.kafka = kafka;
+        this.directories = directories;
+        this.admin = Admin.create(kafka.with(Map.of("client.id", "cyxcloud-log-guard")));
     }
 
     /**
-     * Binds a node's directories, and publishes their log even if it is another. Blocking.
+     * Declares that the log on the brokers begins a new cluster. Blocking.
      *
-     * @throws OperatorException if it is another
+     * @return false, having changed nothing, if the log was declared or restored before
+     * @throws LogUnavailableException if the log cannot be read or written
      */
-    static void admitNode(ProcessContext context, NodeId node, List<Path> directories)
-            throws IOException, InterruptedException {
-        LogBindings bindings = read(context.kafka());
-        var bound = new NodeBound(node, bindings.bind(directories));
-        if (!bindings.contains(bound)) {
-            try {
-                var _ =
-                        context.backgroundLog()
-                                .append(Topics.LOG_BINDINGS, RecordKeys.ofText(node.value()), bound)
-                                .get();
-            } catch (ExecutionException e) {
-                throw new LogUnavailableException(
-                        "cannot append to %s: %s".formatted(Topics.LOG_BINDINGS, e.getCause()), e);
-            }
+    public static boolean declareNewCluster(KafkaAccess kafka) throws InterruptedException {
+        if (read(kafka, "").isDeclared()) {
+            return false;
         }
-        bindings.requireOwn(directories, bound.logId());
+        var created = List.of(new LogCreated(System.currentTimeMillis()));
+        LogWriter.appendEvents(kafka, Topics.LOG_BINDINGS, created, _ -> RecordKeys.ofText("new"));
+        return true;
     }
 
     /**
-     * Binds a metadata instance's directory, and follows the nodes until the parts are closed.
-     * Blocking.
+     * Binds a role's directories to the log. Until the result is closed, the role fails if the
+     * brokers get another log that is not a restored one. Blocking.
      *
-     * @return why the instance must neither serve buckets nor write a backup now; does not block
-     * @throws OperatorException if the directory belongs to another log
+     * @throws OperatorException if the directories belong to another log
      */
-    static Supplier<Optional<String>> admitMetadata(
-            ProcessContext context, CyxConfig config, CloseableStack parts)
+    static LogGuard admit(ProcessContext context, List<Path> directories)
             throws IOException, InterruptedException {
-        Path directory = config.machine().metadataDir();
-        LogBindings bindings = new LogBindings(logId(context.kafka()));
-        var tail =
-                EventTail.following(context.kafka(), Topics.LOG_BINDINGS, EventTail.From.BEGINNING);
+        LogGuard guard = new LogGuard(context.kafka(), directories);
         try {
-            tail.drain((_, _, event) -> bindings.apply(event));
-            bindings.requireOwn(List.of(directory), bindings.bind(List.of(directory)));
-        } catch (IOException | RuntimeException e) {
-            tail.closeIdle();
+            guard.bind(LogIdentity.topicId(guard.admin));
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            guard.close();
             throw e;
         }
-        LogGuard guard = new LogGuard(bindings, config.cluster().disksMin());
-        parts.add(tail);
-        Thread.ofPlatform()
-                .daemon()
-                .name("log-guard")
-                .start(() -> tail.run((_, _, event) -> guard.apply(event)));
-        parts.add(context.cluster().watch(guard::apply));
-        return () -> guard.hold;
+        Thread.ofPlatform().daemon().name("log-guard").start(() -> guard.watch(context));
+        return guard;
     }
 
-    private static LogBindings read(KafkaAccess kafka) throws InterruptedException {
-        LogBindings bindings = new LogBindings(logId(kafka));
+    /** Admits a metadata instance as {@link #admit} does, and waits until the log is declared. */
+    static LogGuard admitMetadata(CyxConfig config, ProcessContext context)
+            throws IOException, InterruptedException {
+        LogGuard guard = admit(context, List.of(config.machine().metadataDir()));
+        try (BrokerLink broker = new BrokerLink(config.kafka(), context.startup())) {
+            context.startup().await(guard::undeclared);
+            broker.awaitTopics(); // A recovery declares its log shortly before it ends.
+            return guard;
+        } catch (InterruptedException | RuntimeException e) {
+            guard.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        admin.close(Duration.ZERO);
+    }
+
+    private Optional<String> undeclared() throws InterruptedException {
+        if (read(kafka, logId).isDeclared()) {
+            return Optional.empty();
+        }
+        Thread.sleep(CHECK_INTERVAL);
+        return Optional.of(
+                "the log is empty. %s. If this is a new cluster, run 'cyxcloud topics create --new-cluster'"
+                        .formatted(ADVICE));
+    }
+
+    private void watch(ProcessContext context) {
+        try {
+            do {
+                Thread.sleep(CHECK_INTERVAL);
+                Optional<String> other = currentId().filter(id -> !id.equals(logId));
+                if (other.isPresent()) {
+                    bind(other.get());
+                }
+            } while (!isClosed);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            if (!isClosed) {
+                context.roleFailed(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    /** Returns empty while the brokers are unavailable or have no topics. */
+    private Optional<String> currentId() throws InterruptedException {
+        try {
+            return Optional.of(LogIdentity.topicId(admin));
+        } catch (LogUnavailableException | KafkaException e) {
+            LOG.debug("the log's id cannot be read", e);
+            return Optional.empty();
+        }
+    }
+
+    private void bind(String id) throws IOException {
+        read(kafka, id).bind(directories);
+        logId = id;
+    }
+
+    private static LogBindings read(KafkaAccess kafka, String logId) {
+        LogBindings bindings = new LogBindings(logId);
         EventTail.readAll(kafka, Topics.LOG_BINDINGS, (_, _, event) -> bindings.apply(event));
         return bindings;
-    }
-
-    private static String logId(KafkaAccess kafka) throws InterruptedException {
-        Admin admin = Admin.create(kafka.with(Map.of("client.id", "cyxcloud-log-guard")));
-        try {
-            return LogIdentity.topicId(admin);
-        } finally {
-            admin.close(Duration.ZERO);
-        }
-    }
-
-    private synchronized void apply(BindingEvent event) {
-        bindings.apply(event);
-        decide();
-    }
-
-    private synchronized void apply(ClusterMap map) {
-        members = map.nodes().stream().map(NodeInfo::id).toList();
-        decide();
-    }
-
-    private void decide() {
-        Optional<String> next = bindings.hold(members, nodesMin);
-        if (next.isPresent() && !next.equals(hold)) {
-            LOG.warn("serving no bucket: {}", next.get());
-        }
-        hold = next;
     }
 }

@@ -42,6 +42,7 @@ public final class NodeRole {
         String id = config.disk().id();
         DataFormat.DISK.restore(directory);
         NodeIdentity.repair(directory, new NodeId(id));
+        DataFormat.DISK.require(directory);
         return new StartAttempts(id, () -> start(config, context, List.of(directory), true))
                 .run(context.startup());
     }
@@ -53,7 +54,17 @@ public final class NodeRole {
             throw new OperatorException(
                     "disk.id: names such as m1 and m1-d1 are reserved for servers");
         }
-        return start(config, context, config.diskDirs(), false);
+        List<Path> directories = config.diskDirs();
+        requireFormat(directories);
+        CloseableStack parts = new CloseableStack();
+        try {
+            parts.add(LogGuard.admit(context, directories));
+            parts.add(start(config, context, directories, false));
+            return parts;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            parts.close();
+            throw e;
+        }
     }
 
     private static AutoCloseable start(
@@ -61,10 +72,6 @@ public final class NodeRole {
             throws IOException, InterruptedException {
         CyxConfig.Disk node = config.disk();
         MachineConfig machine = config.machine();
-        requireFormat(directories);
-        if (!isLabelled) {
-            LogGuard.admitNode(context, new NodeId(node.id()), directories);
-        }
         StorageNodeConfig nodeConfig =
                 new StorageNodeConfig(
                         new NodeId(node.id()),
@@ -122,11 +129,9 @@ public final class NodeRole {
     }
 
     private static void requireFormat(List<Path> directories) throws IOException {
-
         for (Path directory : directories) {
             try {
                 DataFormat.DISK.require(directory);
-
             } catch (IOException e) {
                 if (directories.size() == 1) {
                     throw e;

@@ -102,7 +102,6 @@ final class PlacementRole {
             CyxConfig config,
             ProcessContext context,
             PlacementService service,
-            Supplier<Optional<String>> hold,
             ClusterFiles files,
             CloseableStack parts)
             throws IOException {
@@ -133,7 +132,7 @@ final class PlacementRole {
                 parts.add(
                         CheckpointLoop.start(
                                 checkpoints,
-                                () -> service.isLeader() && hold.get().isEmpty(),
+                                service::isLeader,
                                 tasks));
         CheckpointMeters.watch(parts.add(context.meters()), loop::status);
     }
@@ -161,6 +160,9 @@ final class PlacementRole {
         CloseableStack parts = new CloseableStack();
         PlacementService service;
         try {
+            if (!context.hasManyRoles()) {
+                parts.add(LogGuard.admitMetadata(config, context));
+            }
             PlacementMeters meters = new PlacementMeters(parts.add(context.meters()));
             // Started first: it must report a record of newer software that keeps the folds from
             // starting.
@@ -169,10 +171,6 @@ final class PlacementRole {
             Checkpoints checkpoints =
                     Checkpoints.ofCurrentLog(
                             parts.add(NodeBackup.ofProcess(config, context)), context.kafka());
-            Supplier<Optional<String>> hold =
-                    context.hasManyRoles()
-                            ? Optional::empty
-                            : LogGuard.admitMetadata(context, config, parts);
             service =
                     parts.add(
                             PlacementService.start(
@@ -181,7 +179,6 @@ final class PlacementRole {
                                     context.foregroundLog(),
                                     context.traces().ofMetadata(meters),
                                     checkpoints,
-                                    hold,
                                     context.localBrokers()));
             parts.onAbandon(service::abandon);
             parts.add(context.attachMetadata(service));
@@ -190,7 +187,7 @@ final class PlacementRole {
             service.serveArchive(new FileArchive(files), ArchiveReaders::mayRead);
             context.startup().await(service::startupProgress);
             if (config.log().checkpoints()) {
-                startCheckpoints(name, config, context, service, hold, files, parts);
+                startCheckpoints(name, config, context, service, files, parts);
             } else {
                 CheckpointMeters.watch(parts.add(context.meters()), Optional::empty);
             }

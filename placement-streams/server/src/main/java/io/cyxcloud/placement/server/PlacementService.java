@@ -26,7 +26,6 @@ import io.cyxcloud.placement.integrity.FoldClients;
 import io.cyxcloud.placement.lifecycle.LifecycleSweep;
 import io.cyxcloud.placement.membership.core.ListeningClock;
 import io.cyxcloud.placement.query.ArchiveEndpoint;
-import io.cyxcloud.placement.query.HeldRoute;
 import io.cyxcloud.placement.query.LocalBrokers;
 import io.cyxcloud.placement.query.ObservedRoute;
 import io.cyxcloud.placement.query.QueryListener;
@@ -94,7 +93,6 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
             EventLog log,
             QueryListener listener,
             CheckpointSource checkpoints,
-            Supplier<Optional<String>> hold,
             LocalBrokers brokers) {
         this.endpoint = config.endpoint();
         this.log = log;
@@ -127,15 +125,13 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
                         folds::group, served, config.endpoint(), endOffsets::timeSinceLastResponse);
         queries =
                 new ObservedRoute(
-                        new HeldRoute(
-                                new QueryService(
+                                                        new QueryService(
                                         served,
                                         endOffsets,
                                         owners,
                                         partition ->
                                                 appendIdleTick(log, partition)
                                                         .thenApply(LogPosition::offset)),
-                                hold),
                         listener);
         try {
             server = new QueryServer(config.listenEndpoint(), config.tls(), queries);
@@ -177,7 +173,6 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
      * @param log used for idle ticks and maintenance commands; it is not closed with the service
      * @param listener notified of every query
      * @param checkpoints used by a store that has no usable local state, from any thread
-     * @param hold returns why no bucket may be served now; must not block
      */
     public static PlacementService start(
             PlacementConfig config,
@@ -185,9 +180,8 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
             EventLog log,
             QueryListener listener,
             CheckpointSource checkpoints,
-            Supplier<Optional<String>> hold,
             LocalBrokers brokers) {
-        return new PlacementService(config, kafka, log, listener, checkpoints, hold, brokers);
+        return new PlacementService(config, kafka, log, listener, checkpoints, brokers);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.cyxcloud.testkit.cluster;
 
+import io.cyxcloud.server.roles.LogGuard;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -321,7 +322,7 @@ public final class SeparateRoles extends TestCluster {
         }
         try (var create =
                 new CommandProcess(
-                        files.resolve("topics.out"), List.of(), "topics", "create", option())) {
+                        files.resolve("topics.out"), List.of(), "topics", "create", "--new-cluster", option())) {
             assertThat(create.awaitExitCode()).as("%s", create.output()).isZero();
         }
         List<String> others = stopped();
@@ -346,6 +347,7 @@ public final class SeparateRoles extends TestCluster {
 
     private void startInThisProcess() throws Exception {
         ProcessContext connected = connect();
+        var _ = LogGuard.declareNewCluster(kafka());
         // Metadata may wait for a checkpoint from the nodes.
         inParallel(
                 Stream.concat(names(RoleKind.METADATA).stream(), nodeNames().stream()).toList(),
