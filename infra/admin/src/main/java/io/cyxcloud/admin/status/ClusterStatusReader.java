@@ -19,7 +19,6 @@ import io.cyxcloud.backup.checkpoint.CheckpointClient;
 import io.cyxcloud.backup.purge.core.PendingErasures;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.integrity.Alert;
-import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.integrity.IntegrityEvent;
 import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.EventFeed;

@@ -1,13 +1,10 @@
 package io.cyxcloud.cli.recovery;
 
-import io.cyxcloud.server.roles.LogGuard;
 import io.cyxcloud.backup.files.NodeBackup;
 import io.cyxcloud.backup.reconcile.BackupLead;
 import io.cyxcloud.backup.reconcile.LogReconciliation;
 import io.cyxcloud.backup.reconcile.LostChanges;
 import io.cyxcloud.events.file.DurableFiles;
-import io.cyxcloud.events.integrity.Alert;
-import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.query.MetadataTable;
@@ -17,6 +14,7 @@ import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.runtime.process.StartupWatch;
+import io.cyxcloud.server.roles.LogGuard;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -122,7 +120,8 @@ record Reconciliation(
     /** An empty log in place of a lost one looks intact, but no instance serves it. */
     private void requireServed() throws InterruptedException {
         try (StateCounts metadata = ProcessContext.stateCounts(config, QUERY_TIMEOUT)) {
-            new StartupWatch(SERVICE_TIMEOUT, "see the log of the metadata instances", progress).await(() -> unavailability(metadata));
+            new StartupWatch(SERVICE_TIMEOUT, "see the log of the metadata instances", progress)
+                    .await(() -> unavailability(metadata));
         }
     }
 

@@ -1,8 +1,6 @@
 package io.cyxcloud.cli.roles;
 
 import io.cyxcloud.cli.options.ConfigOptions;
-import io.cyxcloud.runtime.config.ConfigException;
-import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.LogSetup;

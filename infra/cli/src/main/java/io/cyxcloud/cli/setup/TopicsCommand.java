@@ -1,6 +1,5 @@
 package io.cyxcloud.cli.setup;
 
-import io.cyxcloud.server.roles.LogGuard;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.cli.options.ConfigOptions;
 import io.cyxcloud.events.codec.RegistryUnavailableException;
@@ -12,6 +11,7 @@ import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
 import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.server.roles.LogGuard;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;

@@ -35,7 +35,6 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** Starts a metadata (placement) instance. */
 final class PlacementRole {
@@ -129,11 +128,7 @@ final class PlacementRole {
                         new FileReencodingTask(
                                 files, context.cluster()::map, config.repair().reencodeAfter()));
         CheckpointLoop loop =
-                parts.add(
-                        CheckpointLoop.start(
-                                checkpoints,
-                                service::isLeader,
-                                tasks));
+                parts.add(CheckpointLoop.start(checkpoints, service::isLeader, tasks));
         CheckpointMeters.watch(parts.add(context.meters()), loop::status);
     }
 

@@ -3,9 +3,8 @@ package io.cyxcloud.server.roles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.events.integrity.BindingEvent.LogRestored;
 import io.cyxcloud.events.integrity.BindingEvent.LogCreated;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.integrity.BindingEvent.LogRestored;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -52,7 +52,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
-import java.util.function.Supplier;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.jspecify.annotations.Nullable;
@@ -125,13 +124,13 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
                         folds::group, served, config.endpoint(), endOffsets::timeSinceLastResponse);
         queries =
                 new ObservedRoute(
-                                                        new QueryService(
-                                        served,
-                                        endOffsets,
-                                        owners,
-                                        partition ->
-                                                appendIdleTick(log, partition)
-                                                        .thenApply(LogPosition::offset)),
+                        new QueryService(
+                                served,
+                                endOffsets,
+                                owners,
+                                partition ->
+                                        appendIdleTick(log, partition)
+                                                .thenApply(LogPosition::offset)),
                         listener);
         try {
             server = new QueryServer(config.listenEndpoint(), config.tls(), queries);

@@ -1,6 +1,5 @@
 package io.cyxcloud.testkit.cluster;
 
-import io.cyxcloud.server.roles.LogGuard;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +13,7 @@ import io.cyxcloud.runtime.pki.CertificateAuthority;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.runtime.pki.SecretsDirectory;
 import io.cyxcloud.runtime.process.DirectoryTree;
+import io.cyxcloud.server.roles.LogGuard;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
@@ -322,7 +322,12 @@ public final class SeparateRoles extends TestCluster {
         }
         try (var create =
                 new CommandProcess(
-                        files.resolve("topics.out"), List.of(), "topics", "create", "--new-cluster", option())) {
+                        files.resolve("topics.out"),
+                        List.of(),
+                        "topics",
+                        "create",
+                        "--new-cluster",
+                        option())) {
             assertThat(create.awaitExitCode()).as("%s", create.output()).isZero();
         }
         List<String> others = stopped();
