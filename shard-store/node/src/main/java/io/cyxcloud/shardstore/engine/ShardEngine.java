@@ -359,6 +359,11 @@ public final class ShardEngine implements AutoCloseable {
                 () -> index.find(id).map(e -> new ShardStat(e.sizeBytes(), e.blake3())));
     }
 
+    /** Returns the position of a shard's record, which compaction may change at any time. */
+    public Optional<LogPoint> position(ShardId id) {
+        return closeGuard.callIfOpen(() -> index.find(id).map(IndexEntry::position));
+    }
+
     /** Returns whether a shard is deleted but not yet wiped. Deleting it again repeats the wipe. */
     public boolean isWipePending(ShardId id) {
         return closeGuard.callIfOpen(() -> index.isWipePending(id));

@@ -36,8 +36,8 @@ import java.util.function.Supplier;
 /**
  * Serves shard requests from the node's disks. Methods are called on event loops, so disk reads run
  * on a small thread pool and fail with BUSY when its queue is full. A read that finds a shard
- * missing or corrupt also reports it to the event log. Only gateways serve clients, so the reads of
- * other roles have a pool of their own, and yield.
+ * missing or corrupt also reports it to the event log. Only gateways serve clients, so the reads
+ * and writes of other roles yield, and their reads have a pool of their own.
  */
 final class DiskShardHandler implements ShardHandler, AutoCloseable {
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
@@ -51,6 +51,7 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     private final InstantSource clock;
     private final ExecutorService readers;
     private final ExecutorService backgroundReaders;
+    private final ReadElevator elevator;
 
     /** Limits reports to one per shard and interval: a popular missing shard fails many reads. */
     private final Cache<ShardId, Boolean> reported;
@@ -73,6 +74,7 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
         this.readers = DiskThreads.pool("reader-" + self, threads, limits.readQueueCountMax());
         this.backgroundReaders =
                 DiskThreads.pool("background-reader-" + self, threads, limits.readQueueCountMax());
+        this.elevator = new ReadElevator(backgroundReaders, disks::position);
     }
 
     @Override
@@ -84,7 +86,7 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
             return CompletableFuture.failedFuture(saturated());
         }
         if (disks.count() == 1) {
-            return track(from, disks.put(id, shard, blake3));
+            return prioritize(from, disks.put(id, shard, blake3));
         }
         // Finding the shard's disk requires index lookups, which may block on disk reads.
         CompletableFuture<Void> response = new CompletableFuture<>();
@@ -104,7 +106,7 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
             payload.release();
             response.completeExceptionally(busy("queue full"));
         }
-        return track(from, response);
+        return prioritize(from, response);
     }
 
     @Override
@@ -113,26 +115,28 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
             return new RejectedPut(saturated());
         }
         try {
-            return track(from, disks.upload(id, lengthBytesMax, readers));
+            return prioritize(from, disks.upload(id, lengthBytesMax, readers));
         } catch (RejectedExecutionException e) {
             return new RejectedPut(busy("queue full"));
         }
     }
 
-    private <T> CompletableFuture<T> track(PeerIdentity from, CompletableFuture<T> request) {
-        return from.role() == PeerRole.GATEWAY ? disks.priority().track(request) : request;
+    private <T> CompletableFuture<T> prioritize(PeerIdentity from, CompletableFuture<T> write) {
+        return from.role() == PeerRole.GATEWAY
+                ? disks.priority().track(write)
+                : disks.priority().yieldAfterWrite(System.nanoTime(), write);
     }
 
-    private ShardReceiver track(PeerIdentity from, ShardReceiver upload) {
+    private ShardReceiver prioritize(PeerIdentity from, ShardReceiver upload) {
         return new ShardReceiver() {
             @Override
             public CompletableFuture<Void> write(ShardSlice piece) {
-                return track(from, upload.write(piece));
+                return prioritize(from, upload.write(piece));
             }
 
             @Override
             public CompletableFuture<Void> finish(Bytes blake3) {
-                return track(from, upload.finish(blake3));
+                return prioritize(from, upload.finish(blake3));
             }
 
             @Override
@@ -152,6 +156,7 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
         long startNs = System.nanoTime();
         return readData(
                 from,
+                id,
                 () -> {
                     try {
                         ShardSlice slice = disks.read(id, offset, lengthBytes);
@@ -199,6 +204,7 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     public CompletableFuture<ShardStat> verify(PeerIdentity from, ShardId id) {
         return readData(
                 from,
+                id,
                 () -> {
                     try {
                         return disks.verify(id);
@@ -246,18 +252,20 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
         }
     }
 
-    private <T> CompletableFuture<T> readData(PeerIdentity from, Supplier<T> read) {
+    private <T> CompletableFuture<T> readData(PeerIdentity from, ShardId id, Supplier<T> read) {
         return from.role() == PeerRole.GATEWAY
-                ? track(from, onReader(read))
-                : submit(this::runInBackground, read);
+                ? disks.priority().track(onReader(read))
+                : submit(task -> runInBackground(id, task), read);
     }
 
-    private void runInBackground(Runnable read) {
-        backgroundReaders.execute(() -> {
-            long startNanos = System.nanoTime();
-            read.run();
-            disks.priority().yieldAfterStep(startNanos);
-        });
+    private void runInBackground(ShardId id, Runnable read) {
+        elevator.execute(
+                id,
+                () -> {
+                    long startNanos = System.nanoTime();
+                    read.run();
+                    disks.priority().yieldAfterStep(startNanos);
+                });
     }
 
     private <T> CompletableFuture<T> onReader(Supplier<T> read) {

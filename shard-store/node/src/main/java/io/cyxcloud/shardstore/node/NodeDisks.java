@@ -8,6 +8,7 @@ import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.engine.api.EngineHealth;
 import io.cyxcloud.shardstore.engine.api.EngineReport;
 import io.cyxcloud.shardstore.engine.api.RequestPriority;
+import io.cyxcloud.shardstore.engine.log.LogPoint;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
 import io.cyxcloud.shardstore.kafka.ShardPublisher;
@@ -209,6 +210,11 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     /** Reads a range of a shard from its disk. See {@link ShardEngine#read}. */
     public ShardSlice read(ShardId id, int offset, int lengthBytes) {
         return source(id).read(id, offset, lengthBytes);
+    }
+
+    /** Returns a shard's position in the log of its disk, or the start if it is absent. */
+    LogPoint position(ShardId id) {
+        return source(id).position(id).orElse(LogPoint.START);
     }
 
     /** Returns the engine that holds a shard, or else one that reports NOT_FOUND. */

@@ -21,6 +21,7 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
+import io.cyxcloud.shardstore.engine.api.RequestPriority;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.kafka.HeartbeatSource;
@@ -48,11 +49,14 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class StorageNodeTest {
     private static final NodeId ID = new NodeId("dc1-r1-n1");
@@ -195,32 +199,65 @@ final class StorageNodeTest {
         throw e;
     }
 
-    @Test
-    void aRequestOvertakesQueuedRepairReads() throws IOException {
+    /** The roles of repair, checkpoints and packing. */
+    @ParameterizedTest
+    @EnumSource(names = {"REPAIR", "METADATA", "WORKER"})
+    void aRequestOvertakesBackgroundReadsWhichFollowInLogOrder(PeerRole role) throws IOException {
         start();
-        put(1);
-        PeerIdentity repair = new PeerIdentity(PeerRole.REPAIR, "r1");
+        List<Integer> logOrder = List.of(3, 1, 4, 2);
+        logOrder.forEach(this::put);
+        PeerIdentity peer = new PeerIdentity(role, "b1");
+        CompletableFuture<Void> blocked = new CompletableFuture<>();
         CompletableFuture<Void> released = new CompletableFuture<>();
         Thread test = Thread.currentThread();
         Runnable blockReader =
                 () -> {
                     if (!Thread.currentThread().equals(test)) {
+                        blocked.complete(null);
                         released.join();
                     }
                 };
-        while (listener.handler.verify(repair, shard(1)).thenRun(blockReader).isDone()) {
+        while (listener.handler.verify(peer, shard(1)).thenRun(blockReader).isDone()) {
             // The read ended before the callback was attached.
         }
-        var queued = listener.handler.get(repair, shard(1), 0, 1);
+        List<Integer> served = new CopyOnWriteArrayList<>();
         try {
-            var request = listener.handler.get(GATEWAY, shard(1), 0, 1);
-            assertThat(request.thenApply(slice -> slice.blocks().release()))
-                    .succeedsWithin(TIMEOUT);
-            assertThat(queued).isNotDone();
+            assertThat(blocked).succeedsWithin(TIMEOUT);
+            for (int number : List.of(1, 2, 3, 4)) {
+                var _ = read(peer, number).thenRun(() -> served.add(number));
+            }
+            assertThat(read(GATEWAY, 1)).succeedsWithin(TIMEOUT);
+            assertThat(served).isEmpty();
         } finally {
             released.complete(null);
         }
-        queued.join().blocks().release();
+        await().atMost(TIMEOUT).until(() -> served.size() == logOrder.size());
+        assertThat(served).isEqualTo(logOrder);
+    }
+
+    private CompletableFuture<?> read(PeerIdentity from, int number) {
+        return listener.handler
+                .get(from, shard(number), 0, 1)
+                .thenApply(slice -> slice.blocks().release());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REPAIR", "METADATA", "WORKER"})
+    void backgroundWritesWaitForRequests(PeerRole role) throws IOException {
+        start();
+        PeerIdentity peer = new PeerIdentity(role, "b1");
+        RequestPriority priority = node.disks().priority();
+        var request = priority.track(new CompletableFuture<Void>());
+        CompletableFuture<Void> put;
+        // Holding the monitor keeps the reply in its wait, however short that is.
+        synchronized (priority) {
+            ShardSlice slice = ShardSlice.of(Unpooled.directBuffer().writeBytes(bytes(1)), 0);
+            put = listener.handler.put(peer, shard(1), slice, Blake3.hash(bytes(1)));
+            await().atMost(TIMEOUT).until(() -> eventLog.events.contains(storedEvent(1)));
+            assertThat(put).isNotDone();
+        }
+        request.complete(null);
+        assertThat(put).succeedsWithin(TIMEOUT);
     }
 
     @Test

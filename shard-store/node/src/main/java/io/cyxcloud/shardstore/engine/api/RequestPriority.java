@@ -31,6 +31,31 @@ public final class RequestPriority {
         return request;
     }
 
+    /**
+     * Delays the result of a background write, so that its sender waits as after {@link
+     * #yieldAfterStep} while concurrent writes still share their syncs. A failure is not delayed.
+     * The wait ends a second after the write began, because writers stop waiting for a host that is
+     * silent for two.
+     */
+    public <T> CompletableFuture<T> yieldAfterWrite(long startNanos, CompletableFuture<T> write) {
+        return write.thenApplyAsync(result -> result, reply -> replyAfterYield(startNanos, reply));
+    }
+
+    private void replyAfterYield(long startNanos, Runnable reply) {
+        if (isIdle()) {
+            reply.run();
+        } else {
+            Thread.startVirtualThread(() -> {
+                awaitIdle(startNanos, waitNanosMax - (System.nanoTime() - startNanos));
+                reply.run();
+            });
+        }
+    }
+
+    private synchronized boolean isIdle() {
+        return requestCount == 0;
+    }
+
     private synchronized void add(int count) {
         requestCount += count;
         if (requestCount == 0) {
@@ -43,9 +68,13 @@ public final class RequestPriority {
      *
      * @param startNanos the {@link System#nanoTime} at which the caller's last step began
      */
-    public synchronized void yieldAfterStep(long startNanos) {
+    public void yieldAfterStep(long startNanos) {
+        awaitIdle(startNanos, waitNanosMax);
+    }
+
+    private synchronized void awaitIdle(long startNanos, long limitNanos) {
         long nowNanos = System.nanoTime();
-        long endNanos = nowNanos + Math.min(waitNanosMax, WAIT_FACTOR * (nowNanos - startNanos));
+        long endNanos = nowNanos + Math.min(limitNanos, WAIT_FACTOR * (nowNanos - startNanos));
         try {
             // Rounding down keeps steps of microseconds from waiting a millisecond each.
             long waitMs = TimeUnit.NANOSECONDS.toMillis(endNanos - nowNanos);

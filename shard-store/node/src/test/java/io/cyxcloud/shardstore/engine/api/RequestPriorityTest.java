@@ -30,6 +30,33 @@ final class RequestPriorityTest {
     }
 
     @Test
+    void aBackgroundWriteIsAcknowledgedAfterTheRequestsUnlessItFails() {
+        RequestPriority priority = new RequestPriority(Long.MAX_VALUE);
+        long startNanos = System.nanoTime() - TimeUnit.DAYS.toNanos(1);
+        var written = CompletableFuture.completedFuture("written");
+        assertThat(priority.yieldAfterWrite(startNanos, written)).isCompleted();
+
+        var request = priority.track(new CompletableFuture<Void>());
+        var reply = priority.yieldAfterWrite(startNanos, written);
+        var sawRequestEnd = reply.thenApply(_ -> request.isDone());
+        var failed = CompletableFuture.failedFuture(new IllegalStateException());
+        assertThat(priority.yieldAfterWrite(startNanos, failed)).isCompletedExceptionally();
+        assertThat(reply).isNotDone();
+
+        request.complete(null);
+        assertThat(sawRequestEnd.join()).isTrue();
+    }
+
+    @Test
+    void aWriteThatTookTheLongestWaitIsNotDelayedFurther() {
+        long dayNanos = TimeUnit.DAYS.toNanos(1);
+        RequestPriority priority = new RequestPriority(dayNanos);
+        var _ = priority.track(new CompletableFuture<Void>());
+        var written = CompletableFuture.completedFuture("written");
+        await().until(priority.yieldAfterWrite(System.nanoTime() - dayNanos, written)::isDone);
+    }
+
+    @Test
     void constantLoadDoesNotStarveBackgroundWork() {
         RequestPriority priority = new RequestPriority();
         var _ = priority.track(new CompletableFuture<Void>());
