@@ -54,7 +54,7 @@ final class FileRead {
         this.location = location;
         this.path =
                 new DataPath(
-                        FileStream.INGEST,
+                        FileStream.READ,
                         new OneChunk(location, nodes),
                         new Observed(transport),
                         keys,

@@ -23,21 +23,27 @@ final class FileStream {
     /** Bounds how long an unfinished write keeps its shards, and how long a writer may pause. */
     static final Duration LEASE = Duration.ofHours(1);
 
-    /** A file is one chunk, so one label and one set of shards describe it. */
-    static final IngestConfig INGEST =
-            new IngestConfig(
-                    new ChunkSizing.Fixed(ChunkPlan.CHUNK_SIZE_BYTES_MAX),
-                    0,
-                    32 << 20,
-                    IngestConfig.DEFAULT.stripesInFlightMax(),
-                    1,
-                    IngestConfig.DEFAULT.admissionTimeoutMs(),
-                    IngestConfig.DEFAULT.hedgeDelayMinMs(),
-                    IngestConfig.DEFAULT.hedgeDelayMaxMs(),
-                    LEASE.toMillis(),
-                    IngestConfig.STALL_GRACE_MS_DEFAULT);
+    static final IngestConfig INGEST = ingest(32 << 20);
+
+    /** A read fetches a sixteenth of its budget at a time, so it holds two slices of 4 MiB. */
+    static final IngestConfig READ = ingest(64 << 20);
 
     private FileStream() {}
+
+    /** A file is one chunk, so one label and one set of shards describe it. */
+    private static IngestConfig ingest(long budgetBytes) {
+        return new IngestConfig(
+                new ChunkSizing.Fixed(ChunkPlan.CHUNK_SIZE_BYTES_MAX),
+                0,
+                budgetBytes,
+                IngestConfig.DEFAULT.stripesInFlightMax(),
+                1,
+                IngestConfig.DEFAULT.admissionTimeoutMs(),
+                IngestConfig.DEFAULT.hedgeDelayMinMs(),
+                IngestConfig.DEFAULT.hedgeDelayMaxMs(),
+                LEASE.toMillis(),
+                IngestConfig.STALL_GRACE_MS_DEFAULT);
+    }
 
     /** Stores a file's stream without committing it. Fails like {@link StreamWriter#write}. */
     static StreamManifest write(

@@ -38,6 +38,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 /** Fourteen storage nodes in memory, which can be down or hold corrupt shards. */
@@ -48,6 +49,8 @@ final class MemoryNodes implements ShardInventory, ShardTransport, ChunkDirector
     final Set<NodeInfo> down = ConcurrentHashMap.newKeySet();
     final Set<NodeInfo> corrupt = ConcurrentHashMap.newKeySet();
     final Set<StreamId> read = ConcurrentHashMap.newKeySet();
+    final List<Integer> putSizes = new CopyOnWriteArrayList<>();
+    final List<Integer> readSizes = new CopyOnWriteArrayList<>();
     private final Map<NodeInfo, NavigableMap<ShardId, byte[]>> shards = new ConcurrentHashMap<>();
 
     private static NodeInfo node(int index) {
@@ -113,6 +116,7 @@ final class MemoryNodes implements ShardInventory, ShardTransport, ChunkDirector
 
     @Override
     public CompletableFuture<Void> put(NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
+        putSizes.add(payload.readableBytes());
         shards(node).put(id, ByteBufUtil.getBytes(payload));
         payload.release();
         return CompletableFuture.completedFuture(null);
@@ -121,6 +125,7 @@ final class MemoryNodes implements ShardInventory, ShardTransport, ChunkDirector
     @Override
     public CompletableFuture<ByteBuf> get(NodeInfo node, ShardId id, int offset, int lengthBytes) {
         read.add(id.chunk().stream());
+        readSizes.add(lengthBytes);
         return find(node, id)
                 .thenApply(bytes ->
                         Unpooled.directBuffer(lengthBytes).writeBytes(bytes, offset, lengthBytes));

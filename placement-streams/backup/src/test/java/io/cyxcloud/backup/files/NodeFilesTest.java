@@ -60,6 +60,20 @@ final class NodeFilesTest {
     }
 
     @Test
+    void aCheckpointFileIsOneShardPerDiskAndIsReadInLargePieces() throws IOException {
+        byte[] file = bytes(8 << 20);
+        var _ = nodes.write(keys, NAME, STANDARD, file);
+        assertThat(nodes.putSizes).hasSize(14).allMatch(size -> size > file.length / 10);
+
+        NodeFiles files = files();
+        assertThat(files.list("logs/")).containsExactly(NAME); // caches the label
+        nodes.readSizes.clear();
+        assertThat(files.find(NAME)).hasValue(file);
+        // Later slices follow the speed of the reader.
+        assertThat(nodes.readSizes.subList(0, 10)).allMatch(size -> size >= 256 << 10);
+    }
+
+    @Test
     void readsFilesInTheSchemesOfSmallClusters() throws IOException {
         for (int k = 1; k <= 3; k++) {
             for (int m = 0; m <= 3; m++) {
