@@ -23,6 +23,7 @@ import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyFile;
 import io.cyxcloud.ingest.keys.KeySet;
 import io.cyxcloud.ingest.pack.PackEntry;
+import io.cyxcloud.ingest.pack.PackStore;
 import io.cyxcloud.ingest.pack.PackedBodies;
 import io.cyxcloud.testkit.Seeds;
 import io.netty.buffer.Unpooled;
@@ -35,6 +36,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -103,6 +105,28 @@ class PackedBodiesTest {
             }
         }
         assertThat(cluster.locateCount).hasValue(0);
+    }
+
+    @Test
+    void thePackerMovesWholeShardsOverItsOwnTransport() throws IOException {
+        Packed body = store(bodies, bytes(100_000));
+        PackLabel label = path.packs().index(location(body)).orElseThrow().labels().getFirst();
+        byte[] ciphertext = path.packs().ciphertexts(location(body), List.of(body)).getFirst();
+        List<PackEntry> entries =
+                Collections.nCopies(40, new PackEntry(label, Unpooled.wrappedBuffer(ciphertext)));
+        int requestsBefore = cluster.requests.get();
+
+        try (var background = new SimulatedCluster(cluster.nodes, random)) {
+            PackStore packs = path.over(background).packs();
+            List<Packed> packed = packs.write(StorageClass.STANDARD, entries);
+            await().atMost(TIMEOUT).until(() -> path.freeBytes() == BUDGET_BYTES);
+            assertThat(background.requests).hasValue(14);
+
+            ChunkLocation pack = location(packed.getFirst());
+            assertThat(packs.ciphertexts(pack, packed)).hasSize(40);
+            assertThat(background.readSizes).hasSize(10).containsOnly(pack.shardSizeBytes());
+        }
+        assertThat(cluster.requests).hasValue(requestsBefore);
     }
 
     @Test

@@ -98,6 +98,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
 
     final AtomicInteger consumedPieces = new AtomicInteger();
     final AtomicLong readBytes = new AtomicLong();
+    final List<Integer> readSizes = Collections.synchronizedList(new ArrayList<>());
 
     private final Map<NodeId, Map<ShardId, Stored>> content = new ConcurrentHashMap<>();
     private final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
@@ -228,6 +229,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
                         throw new ShardException(ShardFailure.CORRUPT, "block 0 checksum");
                     }
                     readBytes.addAndGet(lengthBytes);
+                    readSizes.add(lengthBytes);
                     return Unpooled.copiedBuffer(bytes.toBuffer().slice(offset, lengthBytes));
                 });
     }

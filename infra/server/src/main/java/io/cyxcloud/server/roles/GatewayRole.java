@@ -12,6 +12,7 @@ import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.ingest.shards.DataPathLog;
+import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.warmup.KernelWarmup;
 import io.cyxcloud.jobs.engine.GatewayElection;
 import io.cyxcloud.jobs.engine.JobSecrets;
@@ -58,6 +59,7 @@ import io.cyxcloud.s3.proxy.TrustedProxies;
 import io.cyxcloud.s3.request.RequestListener;
 import io.cyxcloud.server.metrics.GatewayMeters;
 import io.cyxcloud.shardstore.client.ShardClient;
+import io.cyxcloud.shardstore.client.ShardClientConfig;
 import io.cyxcloud.shardstore.client.Transport;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -128,14 +130,17 @@ final class GatewayRole {
             GatewayMeters.watch(parts.add(context.meters()), packed);
             PackerCounts transitioned = new PackerCounts();
             GatewayMeters.watchTransitions(parts.add(context.meters()), transitioned);
+            ShardClient yielding =
+                    parts.add(NetSection.client(config, context, ShardClientConfig.background()));
+            DataPath background = started.path().over(ShardTransport.of(yielding));
             Supplier<List<GatewayElection.Task>> tasks =
                     () ->
                             List.of(
                                     new BackgroundPacker(
                                             packer,
                                             metadata,
-                                            started.path().packs(),
-                                            started.path().copier(),
+                                            background.packs(),
+                                            background.copier(),
                                             packed,
                                             transitioned),
                                     new InventoryDelivery(listening.inventoryObjects()));

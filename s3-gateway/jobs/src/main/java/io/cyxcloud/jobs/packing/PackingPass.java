@@ -281,8 +281,8 @@ final class PackingPass {
             if (versions != null) {
                 addMembers(pack, versions);
             }
+            throttle(); // Each read may wait for requests, so a group can outlast the hold time.
         }
-        throttle();
     }
 
     private void addMembers(PackCandidate pack, List<StoredVersion> versions) throws IOException {

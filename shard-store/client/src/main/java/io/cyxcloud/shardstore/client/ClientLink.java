@@ -84,7 +84,8 @@ final class ClientLink {
     }
 
     private Frame.Hello hello() {
-        return Frame.Hello.of(config.requestsInFlightMax(), config.bytesInFlightMax());
+        return Frame.Hello.of(config.requestsInFlightMax(), config.bytesInFlightMax())
+                .withBackground(config.isBackground());
     }
 
     /** Handles a frame from any lane. The caller releases DATA buffers. */

@@ -50,8 +50,15 @@ public sealed interface Frame {
      * @param bodyBytesMax largest accepted frame body
      * @param requestsMax maximum concurrent requests on this connection
      * @param bytesMax maximum payload bytes in flight on this connection
+     * @param isBackground whether a client asks for {@link PeerIdentity#inBackground}
      */
-    record Hello(int version, int versionMin, int bodyBytesMax, int requestsMax, int bytesMax)
+    record Hello(
+            int version,
+            int versionMin,
+            int bodyBytesMax,
+            int requestsMax,
+            int bytesMax,
+            boolean isBackground)
             implements Frame {
         /** The only version that this build supports. */
         public static final int VERSION = 4;
@@ -59,7 +66,11 @@ public sealed interface Frame {
         /** Returns the HELLO of this build. */
         public static Hello of(int requestsMax, int bytesMax) {
             return new Hello(
-                    VERSION, VERSION, FrameFormat.BODY_SIZE_BYTES_MAX, requestsMax, bytesMax);
+                    VERSION, VERSION, FrameFormat.BODY_SIZE_BYTES_MAX, requestsMax, bytesMax, false);
+        }
+
+        public Hello withBackground(boolean background) {
+            return new Hello(version, versionMin, bodyBytesMax, requestsMax, bytesMax, background);
         }
 
         /**

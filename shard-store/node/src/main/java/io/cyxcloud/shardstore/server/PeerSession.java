@@ -23,9 +23,9 @@ final class PeerSession {
     private static final Logger LOG = LoggerFactory.getLogger(PeerSession.class);
 
     private final ShardServerContext scope;
-    private final PeerIdentity peer;
     private final InFlightBudget budget;
     private final ConcurrentHashMap<Long, ServedUpload> uploads = new ConcurrentHashMap<>();
+    private volatile PeerIdentity peer;
     private volatile boolean closed;
 
     PeerSession(ShardServerContext scope, PeerIdentity peer) {
@@ -35,6 +35,12 @@ final class PeerSession {
         budget =
                 new InFlightBudget(
                         limits.requestsPerConnectionMax(), limits.bytesPerConnectionMax());
+    }
+
+    /** Applies the client's HELLO, which precedes its requests. */
+    void onHello(Frame.Hello hello) {
+        PeerIdentity certified = peer;
+        peer = hello.isBackground() ? certified.inBackground() : certified;
     }
 
     Frame.Hello hello() {

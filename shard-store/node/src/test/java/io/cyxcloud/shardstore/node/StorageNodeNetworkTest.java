@@ -2,7 +2,9 @@ package io.cyxcloud.shardstore.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeEndpoint;
@@ -40,6 +42,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests a complete node over mutual TLS. */
 final class StorageNodeNetworkTest {
@@ -155,6 +159,53 @@ final class StorageNodeNetworkTest {
             assertThat(health.capacityBytes()).isEqualTo(node.disks().capacityBytes());
             assertThat(health.usedBytes()).isPositive();
         }
+    }
+
+    /** AUTO calls the node within the process. */
+    @ParameterizedTest
+    @EnumSource(Transport.class)
+    void onlyAGatewaysBackgroundClientIsServedAsAWorker(Transport transport) throws Exception {
+        TestAuthority authority = new TestAuthority(directory);
+        NodeEndpoint at = freeEndpoint();
+        StorageNodeConfig config =
+                StorageNodeConfig.of(
+                        ID,
+                        new NodeLocation("dc1", "r1"),
+                        at,
+                        directory.resolve("n1"),
+                        1L << 40,
+                        authority.issue("disk", "n1"));
+        InMemoryShardEventSink log = new InMemoryShardEventSink();
+        LocalNodes local = new LocalNodes();
+        List<String> roles = List.of("gateway", "gateway", "repair");
+        try (NetThreads threads = new NetThreads(1, "test");
+                StorageNode _ =
+                        StorageNode.start(
+                                config,
+                                log,
+                                log,
+                                InstantSource.system(),
+                                handler -> ServerListener.of(config, handler, threads, local))) {
+            for (int i = 0; i < roles.size(); i++) {
+                try (ShardClient client =
+                        new ShardClient(
+                                i == 0
+                                        ? ShardClientConfig.standard()
+                                        : ShardClientConfig.background(),
+                                authority.issue(roles.get(i), "c" + i),
+                                threads,
+                                TransportConfig.of(transport),
+                                transport == Transport.AUTO ? local : new LocalNodes())) {
+                    var missing = client.get(ID, at, new ShardId(SHARD.chunk(), i), 0, 1);
+                    assertThat(missing).failsWithin(20, TimeUnit.SECONDS);
+                }
+            }
+            await().until(() -> log.events.size() == roles.size());
+        }
+        assertThat(log.events)
+                .map(event -> ((ShardMissing) event).reporter())
+                .containsExactlyInAnyOrder(
+                        "cyx://gateway/c0", "cyx://worker/c1", "cyx://repair/c2");
     }
 
     private static StorageNode start(StorageNodeConfig config, NetThreads threads)
