@@ -268,6 +268,21 @@ class StripedChunksTest {
     }
 
     @Test
+    void repairReadsEachSourceOnceInLargeWindows() throws IOException {
+        StreamManifest stream = write(body(12 * MIB));
+        awaitIdle();
+        ChunkLocation location = location(stream.stream());
+        cluster.lose(new ShardId(location.chunk(), 0));
+
+        var _ =
+                DataPath.rebuilder(config, cluster, cluster, cluster, "repair")
+                        .rebuild(location, Map.of(0, cluster.nodes.getFirst()));
+
+        assertThat(cluster.readBytes).hasValue(10L * location.shardSizeBytes());
+        assertThat(cluster.readSizes).hasSize(30).filteredOn(size -> size == MIB / 2).hasSize(20);
+    }
+
+    @Test
     void aLostShardIsReportedWhenItsLastCellFailsFirst() throws IOException {
         var down = new ShardException(ShardFailure.UNAVAILABLE, "down");
         var middle = new CompletableFuture<Void>();

@@ -2,8 +2,19 @@ package io.cyxcloud.shardstore.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.shardstore.engine.api.EngineConfig;
+import io.cyxcloud.shardstore.engine.api.EngineListener;
 import io.cyxcloud.shardstore.engine.api.SpacePressure;
+import io.cyxcloud.shardstore.engine.index.Recovery;
 import io.cyxcloud.shardstore.engine.log.PendingRecord;
+import io.cyxcloud.shardstore.engine.log.RecordHeader;
+import io.cyxcloud.shardstore.engine.log.RecordKind;
+import io.cyxcloud.shardstore.engine.maintenance.Scrubber;
+import io.cyxcloud.shardstore.engine.write.CommitLog;
+import io.cyxcloud.shardstore.hash.Blake3;
+import io.cyxcloud.shardstore.protocol.ShardSlice;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -57,6 +68,35 @@ final class DiskWorkTest {
         store.files.overwritesInPlace = false;
         List.of(1, 2, 3, 4, 0).forEach(this::put);
         assertThat(store.files.sizes()).containsEntry(0L, store.log.end().offset());
+    }
+
+    @Test
+    void scrubbingReadsALargeShardInLargeStepsAndSyncsNothing() throws IOException {
+        var files = new SimulatedFiles(store.faults);
+        EngineConfig config = EngineConfig.ofCapacity(1L << 40);
+        var found = Recovery.run(files, new MemoryIndex(store.faults), config.batchBytesMax());
+        var log = new CommitLog(files, found, config, EngineListener.none(), _ -> {});
+        byte[] bytes = new byte[2 << 20];
+        var header =
+                new RecordHeader(
+                        RecordKind.SHARD, TestShards.id(1), bytes.length, Blake3.hash(bytes), 7);
+        ByteBuf payload = Unpooled.wrappedBuffer(bytes);
+        log.commit(
+                List.of(
+                        new PendingRecord(
+                                PendingRecord.Purpose.PUT,
+                                header,
+                                payload,
+                                ShardSlice.crcsOf(payload),
+                                () -> {},
+                                new CompletableFuture<>())));
+        long syncCount = files.syncCount;
+
+        var _ = new Scrubber(files, found, log, EngineListener.none()).step(Long.MAX_VALUE);
+
+        // The others are the scan's read and one of the header for each later step.
+        assertThat(files.readSizes).hasSize(8).filteredOn(size -> size >= 512 << 10).hasSize(4);
+        assertThat(files.syncCount - syncCount).isZero();
     }
 
     @Test

@@ -114,6 +114,7 @@ public final class SimulatedFiles implements SegmentFiles {
     boolean overwritesInPlace = true;
     int syncCount;
     final List<LogPoint> reads = new ArrayList<>();
+    final List<Integer> readSizes = new ArrayList<>();
     public final Map<Long, IOException> unreadable = new HashMap<>();
     private final NavigableMap<Long, Content> segments = new TreeMap<>();
 
@@ -236,6 +237,7 @@ public final class SimulatedFiles implements SegmentFiles {
             throw new NoSuchFileException("segment " + at.segment());
         }
         reads.add(at);
+        readSizes.add(into.remaining());
         long from = at.offset() + skipBytes;
         if (from + into.remaining() > content.sizeBytes) {
             throw new EOFException("segment " + at.segment());
