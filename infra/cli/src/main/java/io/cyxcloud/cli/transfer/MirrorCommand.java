@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         description = "Synchronize a directory or bucket prefix with another.",
         footer = {
             "Copies each file or object that is missing from TO, differs in size, or is older than"
-                    + " in FROM.",
+                    + " in FROM. A file in TO is also replaced if it is newer.",
             "Examples:",
             "  cyxcloud mirror holidays s3://photos/holidays",
             "  cyxcloud mirror --delete s3://photos /backup/photos",
@@ -85,8 +85,8 @@ public final class MirrorCommand implements Callable<Integer> {
             show(
                     Stream.concat(
                                     plan.copies().stream()
-                                            .map(item -> new Change("copy", item.name())),
-                                    surplus.stream().map(item -> new Change("delete", item.name())))
+                                            .map(item -> new Change("copy", item.label())),
+                                    surplus.stream().map(item -> new Change("delete", item.label())))
                             .toList());
             return 0;
         }

@@ -182,13 +182,13 @@ class TransferCommandsIT {
                                     url,
                                     "--data",
                                     data))
-                    .contains("nothing was moved");
+                    .contains("overlap");
         } finally {
             System.clearProperty("aws.accessKeyId");
             System.clearProperty("aws.secretAccessKey");
         }
         assertThat(Commands.output(1, "mv", "s3://moves/a/10", "s3://moves/a/", "--data", data))
-                .contains("nothing was moved");
+                .contains("overlap");
         assertThat(
                         Commands.output(
                                 1,

@@ -42,8 +42,8 @@ public final class Moves {
             TransferItem item,
             TransferProgress progress)
             throws IOException {
-        if (from.equals(to)) {
-            requireOtherStore(to);
+        if (from.equals(to) && to instanceof Remote both) {
+            transfers.requireOtherStore(both);
         }
         moveChecked(from, to, item, progress);
     }
@@ -58,27 +58,19 @@ public final class Moves {
             TransferLocation from,
             TransferLocation to,
             List<TransferItem> items,
-            TransferProgress progress) {
+            TransferProgress progress)
+            throws IOException {
         Transfers.requireDeletable(from, items);
-        Set<TransferLocation> targets = new HashSet<>();
+        transfers.requireNoOverlap(from, to, items);
         Set<String> fileNames = new HashSet<>();
         for (TransferItem item : items) {
-            TransferLocation target = to.resolve(item.name());
-            targets.add(target);
-            if (target instanceof Local(Path file)
-                    && !fileNames.add(
-                            Normalizer.normalize(file.toString(), Normalizer.Form.NFC)
-                                    .toLowerCase(Locale.ROOT))) {
+            if (to.resolve(item.name()) instanceof Local(Path file)
+                    && !fileNames.add(identity(file))) {
                 throw new OperatorException(
-                        "some file systems do not distinguish %s from another name; nothing was moved. Use cp, check the files, and then rm"
+                        "a link or the file system may make %s the same file as another; nothing was moved. Use cp, check the files, and then rm"
                                 .formatted(file));
             }
         }
-        items.stream()
-                .map(item -> from.resolve(item.name()))
-                .filter(targets::contains)
-                .findFirst()
-                .ifPresent(this::requireOtherStore);
         Transfers.forEach(
                 items,
                 progress,
@@ -90,11 +82,15 @@ public final class Moves {
                                 progress));
     }
 
-    private void requireOtherStore(TransferLocation both) {
-        if (both instanceof Remote object && transfers.isSameBucket(object)) {
-            throw new OperatorException(
-                    both + " is both a source and a destination; nothing was moved");
+    /** Returns a text that is equal for all paths that may lead to one directory entry. */
+    private static String identity(Path file) throws IOException {
+        Path existing = file.getParent();
+        while (existing != null && !Files.isDirectory(existing)) {
+            existing = existing.getParent();
         }
+        Path real =
+                existing == null ? file : existing.toRealPath().resolve(existing.relativize(file));
+        return Normalizer.normalize(real.toString(), Normalizer.Form.NFC).toLowerCase(Locale.ROOT);
     }
 
     private void moveChecked(

@@ -11,6 +11,7 @@ import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.HttpDate;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.s3.protocol.core.XmlChildren;
 import io.cyxcloud.s3.protocol.core.XmlElement;
@@ -19,7 +20,9 @@ import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.core.TransferItem;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -173,6 +176,24 @@ public final class S3Endpoint implements AutoCloseable {
                 .map(Optional::orElseThrow);
     }
 
+    /**
+     * Returns the most by which the endpoint's clock is ahead of this machine's; 0 if it is behind
+     * or unknown. It takes only the permission to list the prefix.
+     */
+    long clockLeadMs(Remote prefix) {
+        S3Request list =
+                S3Request.of("GET", prefix.bucket(), "")
+                        .with("list-type", "2")
+                        .with("prefix", prefix.asDirectory().key())
+                        .with("max-keys", "1");
+        return request(_ -> {
+            long sentMs = System.currentTimeMillis();
+            Long dateMs = HttpDate.parse(Objects.toString(client.call(list).first("date")));
+            // The header is rounded down to a second.
+            return dateMs == null ? 0 : Math.max(0, dateMs + 1_000 - sentMs);
+        });
+    }
+
     /** Returns an object's size and modification time. */
     public TransferItem find(Remote object) {
         Headers head = head(object, null);
@@ -287,7 +308,8 @@ public final class S3Endpoint implements AutoCloseable {
         }
     }
 
-    private static String text(IOException failure) {
+    /** Describes a failure for the user. */
+    static String text(IOException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof SSLHandshakeException) {
                 return "the TLS handshake failed (%s). For a private authority, set --ca-bundle or AWS_CA_BUNDLE"
@@ -299,7 +321,10 @@ public final class S3Endpoint implements AutoCloseable {
             case RejectedRequestException e
                     when e.status() == 404 && Set.of("", "NoSuchKey").contains(e.code()) ->
                     "there is no such object";
-            case FileSystemException _ -> failure.toString(); // Its message is only the path.
+            // The message of these is only the path.
+            case AccessDeniedException e -> e.getFile() + ": permission denied";
+            case NoSuchFileException e -> e.getFile() + " does not exist";
+            case FileSystemException e when e.getReason() == null -> e.toString();
             default -> String.valueOf(failure.getMessage());
         };
     }

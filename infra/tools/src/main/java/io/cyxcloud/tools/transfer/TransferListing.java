@@ -9,9 +9,11 @@ import java.nio.file.FileSystemLoopException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -47,7 +49,10 @@ final class TransferListing {
         add(new TransferItem(name, item.sizeBytes(), item.modifiedMs(), item.etag()));
     }
 
-    /** Follows links. Broken links and special files are listed too, so that their copy fails. */
+    /**
+     * Follows links. Broken links and special files are listed as newer than any object, so that
+     * their copy is attempted and fails.
+     */
     private void scan(Path root) throws IOException {
         if (!Files.exists(root)) {
             return;
@@ -61,9 +66,11 @@ final class TransferListing {
                     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                         add(
                                 new TransferItem(
-                                        root.relativize(file).toString(),
+                                        name(root, file),
                                         attributes.size(),
-                                        attributes.lastModifiedTime().toMillis(),
+                                        attributes.isRegularFile()
+                                                ? attributes.lastModifiedTime().toMillis()
+                                                : Long.MAX_VALUE,
                                         ""));
                         return FileVisitResult.CONTINUE;
                     }
@@ -78,6 +85,25 @@ final class TransferListing {
                         throw failure;
                     }
                 });
+    }
+
+    /**
+     * Returns a file's relative name. One that cannot be decoded is percent-encoded and marked, so
+     * that it stays distinct from all others and {@link TransferLocation#resolve} rejects it.
+     */
+    private static String name(Path root, Path file) {
+        Path relative = root.relativize(file);
+        try {
+            if (Path.of(relative.toString()).equals(relative)) {
+                return relative.toString();
+            }
+        } catch (InvalidPathException _) {
+            // The locale's encoding has no replacement character.
+        }
+        List<String> segments = List.of(file.toUri().getRawPath().split("/"));
+        int first = segments.size() - relative.getNameCount();
+        return String.join("/", segments.subList(first, segments.size()))
+                + TransferItem.UNDECODABLE;
     }
 
     private void add(TransferItem item) {

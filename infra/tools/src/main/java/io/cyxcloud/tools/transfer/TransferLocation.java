@@ -2,6 +2,8 @@ package io.cyxcloud.tools.transfer;
 
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.tools.transfer.core.TransferItem;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -38,11 +40,9 @@ public sealed interface TransferLocation {
             return S3Request.of(method, bucket, key).with("versionId", versionId);
         }
 
-        /** Returns whether another prefix is below this one, in a bucket of the same name. */
-        boolean encloses(Remote other) {
-            String outer = asDirectory().key;
-            String inner = other.asDirectory().key;
-            return bucket.equals(other.bucket) && inner.startsWith(outer) && !inner.equals(outer);
+        /** Returns whether an object is below this prefix, in a bucket of the same name. */
+        boolean encloses(Remote object) {
+            return bucket.equals(object.bucket) && object.key.startsWith(asDirectory().key);
         }
 
         /** Returns this location with a trailing slash, unless it is the entire bucket. */
@@ -69,19 +69,29 @@ public sealed interface TransferLocation {
     /**
      * Resolves a relative name against this location.
      *
-     * @throws OperatorException if a local name could escape the directory, or be another's file
+     * @throws OperatorException if a local name is invalid, could escape the directory, or could
+     *     be another's file
      */
     default TransferLocation resolve(String name) {
         return switch (this) {
             case Remote remote -> new Remote(remote.bucket, remote.asDirectory().key + name);
             case Local(Path path) -> {
-                Path directory = path.toAbsolutePath().normalize();
                 if (Stream.of(name.split("/", -1)).anyMatch(Set.of("", ".", "..")::contains)) {
                     throw new OperatorException(
                             "'%s' is not a valid file name inside %s; transfer it alone, to another name"
                                     .formatted(name, path));
                 }
-                yield new Local(directory.resolve(name));
+                try {
+                    // Normalizing would change the meaning of ".." after a link.
+                    yield new Local(path.toAbsolutePath().resolve(name));
+                } catch (InvalidPathException e) {
+                    throw new OperatorException(
+                            "'%s' is not a valid %s file name; rename it"
+                                    .formatted(
+                                            name.replace(TransferItem.UNDECODABLE, ""),
+                                            System.getProperty("native.encoding")),
+                            e);
+                }
             }
         };
     }

@@ -33,6 +33,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import software.amazon.awssdk.core.internal.util.Mimetype;
 
 /**
@@ -77,7 +79,7 @@ public final class Transfers {
      * Returns whether both endpoints serve the same bucket under this name. Two URLs can lead to
      * one cluster, so it starts an upload at the target and looks for it at the source.
      */
-    boolean isSameBucket(Remote object) {
+    private boolean isSameBucket(Remote object) {
         if (source.equals(endpoint)) {
             return true;
         }
@@ -108,20 +110,55 @@ public final class Transfers {
      * @throws OperatorException if one lies inside the other
      */
     public MirrorPlan compare(TransferLocation source, TransferLocation target) throws IOException {
-        if (source instanceof Remote from
-                && target instanceof Remote to
-                && (from.encloses(to) || to.encloses(from))
-                && isSameBucket(from.encloses(to) ? to : from)) {
-            throw new OperatorException(
-                    "%s and %s overlap, so a mirror would change its own source. Use cp -r or mv -r"
-                            .formatted(source, target));
-        }
         SortedMap<String, TransferItem> wanted = list(source, target);
         SortedMap<String, TransferItem> present = TransferListing.of(target, endpoint);
         // A prefix that has only its own marker counts as empty.
         wanted.values().removeIf(item -> item.name().isEmpty() && item.sizeBytes() == 0);
         present.keySet().removeIf(name -> name.isEmpty() || !canHold(source, name));
-        return MirrorPlan.of(wanted, present);
+        long clockLeadMs =
+                source instanceof Local && target instanceof Remote to
+                        ? endpoint.clockLeadMs(to)
+                        : 0;
+        MirrorPlan plan = MirrorPlan.of(wanted, present, clockLeadMs);
+        if (source instanceof Remote from) {
+            // Whatever lands below the source would be a source in the next run.
+            requireNoOverlap(
+                    Stream.concat(plan.copies().stream(), plan.surplus().stream()),
+                    target,
+                    from::encloses);
+        }
+        return plan;
+    }
+
+    /** Refuses to write or delete items below a target if one of them is a source. */
+    private void requireNoOverlap(
+            Stream<TransferItem> changed, TransferLocation target, Predicate<Remote> isSource) {
+        if (target instanceof Remote) {
+            changed.map(item -> (Remote) target.resolve(item.name()))
+                    .filter(isSource)
+                    .findFirst()
+                    .ifPresent(this::requireOtherStore);
+        }
+    }
+
+    /** Refuses to transfer items if the copy of one would overwrite one of them. */
+    void requireNoOverlap(TransferLocation from, TransferLocation to, List<TransferItem> items) {
+        if (from instanceof Remote) {
+            Set<TransferLocation> sources =
+                    items.stream()
+                            .map(item -> from.resolve(item.name()))
+                            .collect(Collectors.toSet());
+            requireNoOverlap(items.stream(), to, sources::contains);
+        }
+    }
+
+    /** Throws if a key that is both read and changed is one object. */
+    void requireOtherStore(Remote both) {
+        if (isSameBucket(both)) {
+            throw new OperatorException(
+                    "the source and the destination overlap at %s; nothing was changed"
+                            .formatted(both));
+        }
     }
 
     /**
@@ -191,6 +228,9 @@ public final class Transfers {
             return;
         }
         for (TransferItem item : items) {
+            if (item.name().endsWith(TransferItem.UNDECODABLE)) {
+                continue; // It cannot be resolved, so it is never deleted.
+            }
             for (Path at = Path.of(item.name()).getParent(); at != null; at = at.getParent()) {
                 if (Files.isSymbolicLink(root.resolve(at))) {
                     throw new OperatorException(
@@ -201,12 +241,22 @@ public final class Transfers {
         }
     }
 
-    /** Copies items from below {@code source} to below {@code target}, and reports each failure. */
+    /**
+     * Copies items from below {@code source} to below {@code target}, and reports each failure.
+     *
+     * @throws OperatorException before any change, if a copy would overwrite another's source
+     */
     public void copy(
             TransferLocation source,
             TransferLocation target,
             List<TransferItem> items,
             TransferProgress progress) {
+        // A copy onto itself changes the storage class.
+        if (source instanceof Remote from
+                && target instanceof Remote to
+                && !from.asDirectory().equals(to.asDirectory())) {
+            requireNoOverlap(source, target, items);
+        }
         forEach(
                 items,
                 progress,
@@ -227,18 +277,19 @@ public final class Transfers {
                     try {
                         step.run(item);
                     } catch (IOException | RuntimeException e) {
-                        progress.printLine(item.name() + ": " + describe(e));
+                        progress.printLine(item.label() + ": " + describe(e));
                     }
                 });
             }
         }
     }
 
-    /** Includes the exception type, because a file system exception's message is only the path. */
     private static String describe(Exception failure) {
-        return failure instanceof OperatorException
-                ? String.valueOf(failure.getMessage())
-                : failure.toString();
+        return switch (failure) {
+            case IOException e -> S3Endpoint.text(e);
+            case OperatorException e -> String.valueOf(e.getMessage());
+            default -> failure.toString();
+        };
     }
 
     /** Copies one file or object. */
@@ -290,14 +341,8 @@ public final class Transfers {
                 progress,
                 context -> {
                     switch (target) {
-                        case Local(Path file) -> {
-                            var files = new FileCopier(bucket, context);
-                            var _ =
-                                    S3Endpoint.transfer(_ -> {
-                                        files.download(original, file, item.modifiedMs());
-                                        return file;
-                                    });
-                        }
+                        case Local(Path file) ->
+                                download(new FileCopier(bucket, context), original, file, item);
                         case Remote to -> {
                             requireCopyable(from, original, to);
                             RemoteBucket into = endpoint.bucket(to.bucket());
@@ -310,6 +355,28 @@ public final class Transfers {
                 });
     }
 
+    private static void download(
+            FileCopier files, RemoteVersion original, Path file, TransferItem item) {
+        try {
+            var _ =
+                    S3Endpoint.transfer(_ -> {
+                        files.download(original, file, item.modifiedMs());
+                        return file;
+                    });
+        } catch (OperatorException e) {
+            // A check in advance would race with the other downloads.
+            for (Path at = file; at != null; at = at.getParent()) {
+                if (at.equals(file) ? Files.isDirectory(at) : Files.isRegularFile(at)) {
+                    throw new OperatorException(
+                            "%s cannot be both a file and a directory; transfer this object alone, to another name"
+                                    .formatted(at),
+                            e);
+                }
+            }
+            throw e;
+        }
+    }
+
     private void requireCopyable(Remote from, RemoteVersion original, Remote to) {
         boolean isStreamed = !source.equals(endpoint);
         // CopyObject copies the tags by itself, or fails.
@@ -318,8 +385,8 @@ public final class Transfers {
             throw new OperatorException(
                     "cannot read the tags. To copy without them, use --no-tags");
         }
-        if (isStreamed && from.equals(to) && original.hasAttachments() && isSameBucket(to)) {
-            throw new OperatorException(to + " is both the source and the destination");
+        if (isStreamed && from.equals(to) && original.hasAttachments()) {
+            requireOtherStore(to);
         }
     }
 
@@ -344,20 +411,16 @@ public final class Transfers {
         }
     }
 
-    /** Throws if the file changes meanwhile, because the object may then be a mix of both. */
-    void upload(Path file, TransferLocation target, TransferItem item, TransferProgress progress)
-            throws IOException {
+    /** Returns only if the object has the file's current content. */
+    void upload(Path file, TransferLocation target, TransferItem item, TransferProgress progress) {
         if (!(target instanceof Remote object)) {
             throw new OperatorException("the source or the target must be s3://BUCKET/KEY");
         }
-        TransferItem before = find(new Local(file));
+        requireFile(file);
         ObjectAttributes attributes =
                 ObjectAttributes.DEFAULT.withMetadata(
                         Map.of("content-type", Mimetype.getInstance().getMimetype(file)), Map.of());
         tracked(item, progress, context -> upload(file, object, attributes, context));
-        if (!before.equals(find(new Local(file)))) {
-            throw new OperatorException(file + " changed during the copy; copy it again with cp");
-        }
     }
 
     /** Uploads a file with the given attributes, except for an ACL. */

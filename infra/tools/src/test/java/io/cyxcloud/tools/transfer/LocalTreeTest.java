@@ -87,6 +87,38 @@ class LocalTreeTest {
     }
 
     @Test
+    void eachUndecodableNameIsAFailedTransfer() throws IOException {
+        for (String name : List.of("a%E8", "a%E9", "d%E9/b")) {
+            Path file = Path.of(URI.create(tree.toUri() + name));
+            Files.createDirectories(file.getParent());
+            Files.createFile(file);
+        }
+        List<TransferItem> items = list(tree);
+        assertThat(items).extracting(TransferItem::label).containsExactly("a%E8", "a%E9", "d%E9/b");
+
+        try (TransferProgress progress = progress()) {
+            transfers.copy(new Local(tree), BUCKET, items, progress);
+            new Moves(transfers).move(new Local(tree), BUCKET, items, progress);
+        }
+
+        assertThat(errors.toString().lines()).hasSize(6).allMatch(one -> one.endsWith("rename it"));
+        assertThat(list(tree)).isEqualTo(items);
+    }
+
+    @Test
+    void aParentAfterALinkIsThatOfItsTarget() throws IOException {
+        Path link = Files.createSymbolicLink(tree.resolve("link"), outside);
+        Path other = Files.createDirectory(tree.resolve("outside")).resolve("file");
+        Files.createFile(other);
+        Path named = link.resolve("../outside");
+
+        transfers.delete(new Local(named), list(named));
+
+        assertThat(other).exists();
+        assertThat(outside).isEmptyDirectory();
+    }
+
+    @Test
     void nothingIsDeletedBehindALink() throws IOException {
         Path link = Files.createSymbolicLink(tree.resolve("link"), outside);
         Path first = Files.createFile(tree.resolve("first"));

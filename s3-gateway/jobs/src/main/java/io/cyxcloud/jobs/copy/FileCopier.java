@@ -4,6 +4,7 @@ import io.cyxcloud.events.checksum.RunningChecksum;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
+import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.jobs.s3client.http.ResponseStream;
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
@@ -14,13 +15,16 @@ import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies between local files and a bucket, in parallel parts and with checksums. Blocking and
@@ -30,8 +34,19 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final long WHOLE_BYTES_MAX = 2 * ContentPart.SPLIT_BYTES;
 
+    /** Differs after a file was written or replaced. */
+    private record Stamp(long sizeBytes, FileTime modified, @Nullable Object inode) {
+        static Stamp read(Path file) throws IOException {
+            BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
+            return new Stamp(found.size(), found.lastModifiedTime(), found.fileKey());
+        }
+    }
+
     /**
-     * Uploads a file.
+     * Uploads a file. Nothing is stored if it changes while it is read.
+     *
+     * <p>A change during the commit leaves an object that is outdated, but newer than the file. The
+     * failure is then {@linkplain Retries#isTransient transient}, so that the caller replaces it.
      *
      * @param overrides headers that replace those of the attributes
      */
@@ -40,14 +55,30 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
             throws IOException {
         Map<String, String> headers = ObjectUpload.headers(attributes);
         headers.putAll(overrides);
-        return new ObjectUpload(bucket, key, headers, Map.of(), context)
-                .run(
-                        ContentPart.split(Files.size(file), WHOLE_BYTES_MAX, Map.of()),
-                        (put, part) -> send(file, put, part));
+        Stamp before = Stamp.read(file);
+        RawS3Client.Meter checked =
+                sizeBytes -> {
+                    context.meter().count(sizeBytes);
+                    if (!before.equals(Stamp.read(file))) {
+                        throw new FileSystemException(
+                                file.toString(), null, "it changed during the copy; try again");
+                    }
+                };
+        Written written =
+                new ObjectUpload(bucket, key, headers, Map.of(), context)
+                        .run(
+                                ContentPart.split(before.sizeBytes(), WHOLE_BYTES_MAX, Map.of()),
+                                (put, part) -> send(file, put, part, checked));
+        if (!before.equals(Stamp.read(file))) {
+            throw new IOException(
+                    file + " keeps changing, so its copy is outdated; copy it again with cp");
+        }
+        return written;
     }
 
     /** Reads the part twice, because not every store accepts a checksum after the body. */
-    private Written send(Path file, S3Request put, ContentPart part) throws IOException {
+    private Written send(Path file, S3Request put, ContentPart part, RawS3Client.Meter meter)
+            throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {
             Map<String, String> md5 =
                     Map.of("content-md5", checksum(channel, part, ChecksumAlgorithm.MD5));
@@ -57,7 +88,7 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
                                     put.withHeaders(md5),
                                     channel.position(part.offset()),
                                     part.sizeBytes(),
-                                    context.meter()));
+                                    meter));
         }
     }
 

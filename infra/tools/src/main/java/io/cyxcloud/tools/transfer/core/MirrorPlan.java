@@ -7,7 +7,7 @@ import java.util.SortedMap;
 /**
  * The changes that make a target a mirror of a source.
  *
- * @param copies items that are missing, older or of a different size at the target
+ * @param copies items that are missing or outdated at the target
  * @param surplus items that exist only at the target
  * @param sameCount the number of up-to-date items
  */
@@ -17,13 +17,19 @@ public record MirrorPlan(List<TransferItem> copies, List<TransferItem> surplus, 
         surplus = List.copyOf(surplus);
     }
 
-    /** Compares two listings keyed by name. */
+    /**
+     * Compares two listings keyed by name.
+     *
+     * @param clockLeadMs the most by which the target's clock is ahead of that of the source files
+     */
     public static MirrorPlan of(
-            SortedMap<String, TransferItem> source, SortedMap<String, TransferItem> target) {
+            SortedMap<String, TransferItem> source,
+            SortedMap<String, TransferItem> target,
+            long clockLeadMs) {
         List<TransferItem> copies = new ArrayList<>();
         source.forEach((name, item) -> {
             TransferItem existing = target.get(name);
-            if (existing == null || !item.isUpToDateCopy(existing)) {
+            if (existing == null || !item.isUpToDateCopy(existing, clockLeadMs)) {
                 copies.add(item);
             }
         });

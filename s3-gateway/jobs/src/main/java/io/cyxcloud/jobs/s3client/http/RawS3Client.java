@@ -56,7 +56,10 @@ public final class RawS3Client implements AutoCloseable {
     /** Below the time after which servers close an idle connection. */
     private static final int KEEPALIVE_SECONDS = 5;
 
-    /** Is called with the size of each piece of an upload, and may block to limit the rate. */
+    /**
+     * Is called with the size of each piece of an upload, after it is read and before it is sent.
+     * It may block to limit the rate. Nothing is stored if it throws.
+     */
     public interface Meter {
         void count(int sizeBytes) throws IOException;
     }
