@@ -5,7 +5,9 @@ import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -100,7 +102,13 @@ public final class JobCommand {
             @Mixin AdminOptions admin,
             @Parameters(index = "0", paramLabel = "JOB", description = ID) String id)
             throws IOException, InterruptedException {
-        Terminal.print(spec, AdminJobs.describe(admin.call(JobApi.CANCEL, new JobApi.JobId(id))));
+        JobApi.Job job = admin.call(JobApi.CANCEL, new JobApi.JobId(id));
+        if (job.state().hasEnded() && job.state() != JobState.CANCELLED) {
+            throw new OperatorException(
+                    "nothing was cancelled, because the job has already ended. "
+                            + AdminJobs.describe(job));
+        }
+        Terminal.print(spec, AdminJobs.describe(job));
     }
 
     private void update(AdminOptions admin, JobApi.JobUpdate change)
