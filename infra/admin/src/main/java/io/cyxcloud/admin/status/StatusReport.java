@@ -101,10 +101,17 @@ public final class StatusReport {
         return out.toString();
     }
 
+    /** Returns a headline with the first sentence of the worst reason, and the rest below it. */
     public static String text(HealthVerdict verdict) {
-        return verdict.state()
-                + (verdict.reasons().isEmpty() ? "" : ": " + String.join("; ", verdict.reasons()))
-                + "\n";
+        List<String> reasons = verdict.reasons();
+        if (reasons.isEmpty()) {
+            return verdict.state() + "\n";
+        }
+        String worst = reasons.getFirst().replaceFirst("\\. (?=[A-Z])", ".\n  ");
+        return reasons.stream()
+                .skip(1)
+                .map(reason -> "- " + reason + "\n")
+                .collect(Collectors.joining("", verdict.state() + ": " + worst + "\n", ""));
     }
 
     private static void nodes(StringBuilder out, String label, List<NodeStatus> nodes) {

@@ -40,6 +40,7 @@ public record Tolerance(List<Domains> domains, String statement) {
             return UNCONFIRMED;
         }
         List<Domains> domains = new ArrayList<>();
+        String outageCause = "the cluster already has a fault";
         for (Domains layout : Protection.of(map).domains()) {
             FailureDomain kind = layout.kind();
             Function<LogRedundancy.Replica, String> place = one -> domainOf(one, kind, map);
@@ -51,6 +52,12 @@ public record Tolerance(List<Domains> domains, String statement) {
                             .distinct()
                             .count();
             long service = Math.min(layout.writesSurvive() - unwritable, log.writesSurvive(place));
+            if (kind == FailureDomain.DISK && service <= 0) {
+                outageCause =
+                        log.writesSurvive(place) <= 0
+                                ? "the log would have too few replicas for a write"
+                                : "too few disks would accept shards";
+            }
             // The effect of a finding, such as a broken link, is not in the map or the log.
             int serviceMax = status.findings().reasons().isEmpty() ? data : 0;
             domains.add(
@@ -67,7 +74,7 @@ public record Tolerance(List<Domains> domains, String statement) {
                 DiskAdvice.isOfServers(map)
                         ? ""
                         : " This does not cover the key file, or roles other than disks and brokers.";
-        return new Tolerance(List.copyOf(domains), describe(domains, chunks, log) + scope);
+        return new Tolerance(List.copyOf(domains), describe(domains, chunks, log, outageCause) + scope);
     }
 
     private static int shardsSurvive(
@@ -118,7 +125,7 @@ public record Tolerance(List<Domains> domains, String statement) {
     }
 
     private static String describe(
-            List<Domains> domains, RedundancySummary chunks, LogRedundancy log) {
+            List<Domains> domains, RedundancySummary chunks, LogRedundancy log, String cause) {
         if (chunks.lostCount() > 0) {
             return "Nothing more may fail: some data cannot be read.";
         }
@@ -135,7 +142,11 @@ public record Tolerance(List<Domains> domains, String statement) {
             return "Service and all acknowledged writes survive the loss of " + data + ".";
         }
         return "All acknowledged writes survive the loss of %s, but service %s."
-                .formatted(data, service.isEmpty() ? "may stop" : "only that of " + service);
+                .formatted(
+                        data,
+                        service.isEmpty()
+                                ? "may stop, because " + cause
+                                : "only that of " + service);
     }
 
     /** Omits racks and datacenters that equal the narrower domains. */

@@ -45,16 +45,16 @@ class ClusterStatusTest {
             textBlock =
                     """
                     a      | a   | 1 | 1 | 0 | 1 | There is no redundancy
-                    aa     | aa  | 2 | 1 | 1 | 2 | of any 1 disk, but service may stop.
+                    aa     | aa  | 2 | 1 | 1 | 2 | of any 1 disk, but service may stop, because
                     aaaa   | aaa | 2 | 2 | 2 | 4 | Service and all acknowledged writes survive the loss of any 1 disk.
                     aaaa   | aaa | 2 | 1 | 0 | 1 | Some data has no redundancy
                     aaaa   | a   | 1 | 2 | 2 | 4 | The log has no redundancy
-                    aaaa   | aaA | 2 | 2 | 2 | 4 | of any 1 disk, but service may stop.
-                    aaaA   | aaa | 2 | 2 | 2 | 4 | of any 1 disk, but service may stop.
+                    aaaa   | aaA | 2 | 2 | 2 | 4 | of any 1 disk, but service may stop, because the log
+                    aaaA   | aaa | 2 | 2 | 2 | 4 | of any 1 disk, but service may stop, because too few disks
                     aaAA   | aaa | 2 | 2 | 2 | 4 | Some data has no redundancy
                     aaaa   | aaa | 2 | 2 | 2 | 1 | some data cannot be read
-                    aabb   | aab | 3 | 2 | 2 | 4 | of any 2 disks or any 1 machine, but service may stop.
-                    aaaabb | aab | 3 | 2 | 2 | 4 | of any 2 disks, but service may stop.
+                    aabb   | aab | 3 | 2 | 2 | 4 | of any 2 disks or any 1 machine, but service may stop, because
+                    aaaabb | aab | 3 | 2 | 2 | 4 | of any 2 disks, but service may stop, because
                     aabbcc | abc | 2 | 3 | 3 | 6 | of any 1 disk or any 1 machine.
                     aabbcc | abc | 2 | 3 | 3 | 4 | of any 1 disk.
                     aabbcc | abc | 2 | 1 | 1 | 2 | of any 1 disk.
@@ -106,11 +106,19 @@ class ClusterStatusTest {
         assertThat(fourDisks().verdict().state()).isEqualTo(State.HEALTHY);
         findings = List.of("m2 cannot reach m3");
         assertThat(fourDisks().verdict()).isEqualTo(new HealthVerdict(State.DEGRADED, findings));
-        assertThat(fourDisks().summary().getFirst()).endsWith("service may stop.");
+        assertThat(fourDisks().summary().getFirst()).endsWith("already has a fault.");
         findings = List.of();
         log = null;
         assertThat(fourDisks().verdict().state()).isEqualTo(State.DEGRADED);
         assertThat(fourDisks().summary().getFirst()).contains("unknown");
+    }
+
+    @Test
+    void theHeadlineIsOneSentence() {
+        var verdict =
+                HealthVerdict.of(List.of("no log. Start it"), List.of("d1 is gone. Resume", "d2"));
+        assertThat(StatusReport.text(verdict).lines())
+                .containsExactly("UNAVAILABLE: no log.", "  Start it", "- d1 is gone. Resume", "- d2");
     }
 
     @Test
