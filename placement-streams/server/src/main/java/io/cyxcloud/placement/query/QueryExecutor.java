@@ -263,7 +263,7 @@ final class QueryExecutor {
             } catch (RuntimeException | Error e) {
                 // Other queries depend on this thread, so it must survive.
                 LOG.error("a query failed", e);
-                return encoded(new UnavailableResponse(e.toString()));
+                return encoded(new UnavailableResponse("the query failed; see the server's log"));
             }
         }
     }

@@ -267,7 +267,7 @@ public final class QueryService implements MetadataRoute {
         } catch (ExecutionException e) {
             return e.getCause() instanceof NotServedException
                     ? new NotOwnerResponse(query.partition())
-                    : new UnavailableResponse(String.valueOf(e.getCause()));
+                    : UnavailableResponse.of("the log cannot be read", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new UnavailableResponse("interrupted");

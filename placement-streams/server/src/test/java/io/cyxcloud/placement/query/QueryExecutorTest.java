@@ -203,6 +203,14 @@ class QueryExecutorTest {
     }
 
     @Test
+    void aResponseNamesNoExceptionClass() {
+        var wrapped = new IllegalStateException(new IllegalStateException("no leader"));
+
+        assertThat(UnavailableResponse.of("failed", wrapped).detail()).isEqualTo("failed: no leader");
+        assertThat(UnavailableResponse.of("failed", new Error()).detail()).isEqualTo("failed");
+    }
+
+    @Test
     void failingQueryDoesNotAffectOthers() {
         CompletableFuture<MetadataResponse> bad = submit(new FindBucket("a"), LONG);
         CompletableFuture<MetadataResponse> broken = submit(new FindBucket("b"), LONG);
@@ -219,7 +227,8 @@ class QueryExecutorTest {
         completeWait(waits.remove());
 
         assertThat(bad.join()).isEqualTo(new InvalidQueryResponse("no name"));
-        assertThat(broken.join()).isInstanceOf(UnavailableResponse.class);
+        assertThat(broken.join())
+                .isEqualTo(new UnavailableResponse("the query failed; see the server's log"));
         assertThat(good.join()).isEqualTo(new BucketResponse(null));
     }
 }

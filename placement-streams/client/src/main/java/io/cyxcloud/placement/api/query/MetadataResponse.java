@@ -327,7 +327,17 @@ public sealed interface MetadataResponse {
     record NotOwnerResponse(int partition) implements MetadataResponse {}
 
     /** The query could not be served in time. */
-    record UnavailableResponse(String detail) implements MetadataResponse {}
+    record UnavailableResponse(String detail) implements MetadataResponse {
+        /** Adds the root cause's message. Those of its wrappers start with a class name. */
+        public static UnavailableResponse of(String problem, Throwable failure) {
+            Throwable cause = failure.getCause();
+            if (cause != null) {
+                return of(problem, cause);
+            }
+            String message = failure.getMessage();
+            return new UnavailableResponse(message == null ? problem : problem + ": " + message);
+        }
+    }
 
     /** The command was decided, but this instance no longer knows the outcome. */
     record OutcomeUnknownResponse(String detail) implements MetadataResponse {}

@@ -252,7 +252,7 @@ final class InstanceClient implements AutoCloseable {
                 .toCompletionStage()
                 .toCompletableFuture()
                 .orTimeout(withinMs, TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> new UnavailableResponse(to + ": " + failure));
+                .exceptionally(failure -> UnavailableResponse.of(to + " does not respond", failure));
     }
 
     @Override
