@@ -19,10 +19,12 @@ import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.sections.ConsoleSection;
+import io.cyxcloud.runtime.config.sections.TlsSection;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.server.metrics.JobMeters;
+import io.cyxcloud.shardstore.protocol.PeerTls;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -53,12 +55,7 @@ final class WorkerRole {
             AdminCluster cluster = parts.add(AdminCluster.serving(config, context));
             Metadata metadata = cluster.metadata();
             JobMeters meters = new JobMeters(parts.add(context.meters()), new JobStore(metadata));
-            String name =
-                    config.tls()
-                            .certificate()
-                            .toFile()
-                            .getName()
-                            .replaceAll("^worker-|\\.crt$", "");
+            String name = PeerTls.self(TlsSection.files(config.tls())).name();
             JobEngine engine =
                     parts.add(
                             new JobEngine(
