@@ -441,7 +441,7 @@ class DataPathTest {
         StreamManifest stream = write(body, body.length);
         StreamManifest other = write(body(100_000), body.length);
         var swapped =
-                new StreamManifest(
+                StreamManifest.uniform(
                         stream.stream(),
                         stream.chunkSizeBytes(),
                         stream.chunkCount(),

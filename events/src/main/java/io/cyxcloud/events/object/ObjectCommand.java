@@ -164,16 +164,6 @@ public sealed interface ObjectCommand {
                     bypassGovernance,
                     RequestOrigin.UNKNOWN);
         }
-
-        /** Creates a delete that specifies no version. */
-        public DeleteObject(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                WriteCondition condition,
-                long atMs) {
-            this(commandId, bucket, key, condition, atMs, null, false);
-        }
     }
 
     /**
@@ -573,16 +563,6 @@ public sealed interface ObjectCommand {
                 boolean copied) {
             this(commandId, bucket, key, upload, part, copied, RequestOrigin.UNKNOWN);
         }
-
-        /** Creates a commit for UploadPart. */
-        public CommitPart(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                UploadId upload,
-                UploadPart part) {
-            this(commandId, bucket, key, upload, part, false);
-        }
     }
 
     /**
@@ -698,12 +678,7 @@ public sealed interface ObjectCommand {
             BucketRules rules,
             @Nullable Lifecycle lifecycle,
             @Nullable BucketNotifications notifications)
-            implements ForBucket {
-        /** Creates the command without lifecycle or notification configuration. */
-        public ApplyBucketRules(CommandId commandId, BucketId bucket, BucketRules rules) {
-            this(commandId, bucket, rules, null, null);
-        }
-    }
+            implements ForBucket {}
 
     /** Removes the fence if this deletion attempt set it. */
     record UnfenceBucket(CommandId commandId, BucketId bucket, DeletionId deletion)

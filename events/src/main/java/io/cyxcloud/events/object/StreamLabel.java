@@ -42,6 +42,6 @@ public record StreamLabel(
                 before + lastChunkBytes,
                 key,
                 chunkSizeBytesMax,
-                0);
+                0, null);
     }
 }

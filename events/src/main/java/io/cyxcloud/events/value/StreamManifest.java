@@ -45,30 +45,11 @@ public record StreamManifest(
         }
     }
 
-    /** Creates the manifest of a stream that was written for its key. */
-    public StreamManifest(
-            StreamId stream,
-            int chunkSizeBytes,
-            int chunkCount,
-            long lengthBytes,
-            WrappedKey key,
-            int chunkSizeBytesMax,
-            long leaseEndMs) {
-        this(
-                stream,
-                chunkSizeBytes,
-                chunkCount,
-                lengthBytes,
-                key,
-                chunkSizeBytesMax,
-                leaseEndMs,
-                null);
-    }
-
-    /** Creates a manifest with uniform chunk sizes and no lease. */
-    public StreamManifest(
+    /** Returns the manifest of a whole stream with uniform chunk sizes and no lease. */
+    public static StreamManifest uniform(
             StreamId stream, int chunkSizeBytes, int chunkCount, long lengthBytes, WrappedKey key) {
-        this(stream, chunkSizeBytes, chunkCount, lengthBytes, key, chunkSizeBytes, 0);
+        return new StreamManifest(
+                stream, chunkSizeBytes, chunkCount, lengthBytes, key, chunkSizeBytes, 0, null);
     }
 
     /** Returns this manifest with another lease end, Unix ms. */

@@ -134,7 +134,7 @@ class CrcTest {
 
     private static UploadPart part(int number, long lengthBytes, Map<String, String> checksums) {
         StreamManifest stream =
-                new StreamManifest(
+                StreamManifest.uniform(
                         new StreamId(new UUID(0, number)),
                         4 << 20,
                         1,

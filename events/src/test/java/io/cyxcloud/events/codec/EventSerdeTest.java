@@ -80,7 +80,7 @@ class EventSerdeTest {
         var streamed =
                 commit(
                         new ObjectBody.Streamed(
-                                List.of(new StreamManifest(STREAM, 4096, 2, 5000, KEY))));
+                                List.of(StreamManifest.uniform(STREAM, 4096, 2, 5000, KEY))));
         var serde = new EventSerde<>(ObjectCommand.class);
         for (ObjectCommand command : List.of(inline, streamed)) {
             byte[] bytes = serde.serializer().serialize("t", command);

@@ -63,7 +63,7 @@ class StreamRangeTest {
 
     private static StreamManifest stream(long number) {
         var key = new WrappedKey("k", Bytes.EMPTY, Bytes.copyOf(new byte[8]));
-        return new StreamManifest(
+        return StreamManifest.uniform(
                 new StreamId(new UUID(0, number)), STREAM_BYTES, 1, STREAM_BYTES, key);
     }
 

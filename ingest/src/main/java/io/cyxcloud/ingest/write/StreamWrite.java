@@ -111,7 +111,7 @@ final class StreamWrite {
                 feed.readBytes(),
                 key,
                 chunkCount == 0 ? 0 : sizes.largestBytes(),
-                leaseEndMs);
+                leaseEndMs, null);
     }
 
     private void writeChunk(SegmentFeed feed, ChunkTarget firstTarget) throws IOException {

@@ -61,7 +61,7 @@ final class SyntheticCommands {
                     COMMAND.encode(
                             i % DELETE_INTERVAL == 0
                                     ? new DeleteObject(
-                                            new CommandId(id()), BUCKET, key, new Always(), i)
+                                            new CommandId(id()), BUCKET, key, new Always(), i, null, false)
                                     : new CommitObject(
                                             new CommandId(id()),
                                             BUCKET,
@@ -91,7 +91,7 @@ final class SyntheticCommands {
     }
 
     private StreamManifest stream() {
-        return new StreamManifest(new StreamId(id()), CHUNK_BYTES, 2, 2L * CHUNK_BYTES, key());
+        return StreamManifest.uniform(new StreamId(id()), CHUNK_BYTES, 2, 2L * CHUNK_BYTES, key());
     }
 
     private static WrappedKey key() {

@@ -86,7 +86,7 @@ final class MemoryStreams implements StreamWriter, StreamReader {
             remaining -= chunk.position();
         }
         streams.put(stream, chunks);
-        return new StreamManifest(
+        return StreamManifest.uniform(
                 stream,
                 chunks.isEmpty() ? 0 : CHUNK_BYTES,
                 chunks.size(),

@@ -67,7 +67,7 @@ class S3GatewayLimitsIT {
             while (body.read(discard.clear()) >= 0) {
                 // drain the body
             }
-            return new StreamManifest(
+            return StreamManifest.uniform(
                     stream,
                     CHUNK_BYTES,
                     (int) Math.ceilDiv(lengthBytes, (long) CHUNK_BYTES),

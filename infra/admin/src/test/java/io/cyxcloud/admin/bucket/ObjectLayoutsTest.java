@@ -55,7 +55,7 @@ class ObjectLayoutsTest {
                 new BucketRow(
                         "b", new BucketId(ID), "", "", 0, new BucketState.BucketActive(), command);
         StreamManifest part =
-                new StreamManifest(
+                StreamManifest.uniform(
                         new StreamId(ID),
                         1 << 20,
                         1,

@@ -91,7 +91,7 @@ final class ForeignProducer implements AutoCloseable {
                                         bucket,
                                         key,
                                         new Always(),
-                                        1));
+                                        1, null, false));
         remember(
                 producer.send(
                                 new ProducerRecord<>(

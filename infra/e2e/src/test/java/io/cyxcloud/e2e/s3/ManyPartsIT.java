@@ -172,7 +172,7 @@ class ManyPartsIT {
             for (int number = 1; number < COUNT; number++) {
                 UploadPart part = part(number);
                 var command =
-                        new CommitPart(new CommandId(UUID.randomUUID()), id, KEY, upload, part);
+                        new CommitPart(new CommandId(UUID.randomUUID()), id, KEY, upload, part, false);
                 sent.add(
                         senders.submit(() ->
                                 assertThat(metadata.execute(command))
@@ -198,7 +198,7 @@ class ManyPartsIT {
                 "%032x".formatted(number),
                 System.currentTimeMillis(),
                 Map.of("SHA256", Base64.getEncoder().encodeToString(sha)),
-                new StreamManifest(
+                StreamManifest.uniform(
                         new StreamId(UUID.randomUUID()), PART_BYTES, 1, PART_BYTES, key));
     }
 

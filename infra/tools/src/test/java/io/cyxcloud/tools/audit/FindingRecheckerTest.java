@@ -56,7 +56,7 @@ class FindingRecheckerTest {
                 "key",
                 new UploadId(new UUID(5, 6)),
                 part,
-                new StreamManifest(
+                StreamManifest.uniform(
                         CHUNK.stream(),
                         10,
                         1,

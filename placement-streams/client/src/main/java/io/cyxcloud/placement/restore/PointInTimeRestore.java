@@ -217,7 +217,7 @@ public final class PointInTimeRestore {
         var id = new CommandId(ids.get());
         WriteCondition condition = etag == null ? new IfAbsent() : new IfEtag(etag);
         if (past == null) {
-            return new DeleteObject(id, bucket, key, condition, metadata.logMs());
+            return new DeleteObject(id, bucket, key, condition, metadata.logMs(), null, false);
         }
         if (point.snapshot() != null) {
             return new RestoreFromSnapshot(id, bucket, key, point.source(bucket), etag, origin);

@@ -231,7 +231,7 @@ class LifecycleModelTest {
     }
 
     private void delete(Bucket bucket, String key) {
-        execute(new DeleteObject(command(), bucket.id, key, new Always(), nowMs));
+        execute(new DeleteObject(command(), bucket.id, key, new Always(), nowMs, null, false));
         remove(bucket, key);
     }
 

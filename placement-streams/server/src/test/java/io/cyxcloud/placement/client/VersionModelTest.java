@@ -341,7 +341,7 @@ class VersionModelTest {
         accepted(
                 metadata.execute(
                         new StartUpload(command(), bucket.id, key, upload, Given.TEMPLATE, nowMs)));
-        accepted(metadata.execute(new CommitPart(command(), bucket.id, key, upload, part)));
+        accepted(metadata.execute(new CommitPart(command(), bucket.id, key, upload, part, false)));
         WriteCondition condition = condition(bucket, key);
         CompleteUpload complete =
                 new CompleteUpload(
@@ -382,7 +382,7 @@ class VersionModelTest {
     }
 
     private void delete(Bucket bucket, String key, WriteCondition condition) {
-        DeleteObject delete = new DeleteObject(command(), bucket.id, key, condition, nowMs);
+        DeleteObject delete = new DeleteObject(command(), bucket.id, key, condition, nowMs, null, false);
         ObjectReply reply = metadata.execute(delete);
         Rejection expectedRejection = violation(bucket.current(key), condition);
         boolean versioned = bucket.versioning != BucketVersioning.UNVERSIONED;

@@ -118,7 +118,7 @@ final class CloneModelTest {
         switch (random.nextInt(20)) {
             case 0, 1, 2, 3, 4 -> put(bucket, key, body());
             case 5, 6 -> {
-                run(new DeleteObject(at.command(), bucket, key, new Always(), at.nowMs));
+                run(new DeleteObject(at.command(), bucket, key, new Always(), at.nowMs, null, false));
                 objects.remove(key);
             }
             case 7, 8 -> {
@@ -190,7 +190,7 @@ final class CloneModelTest {
                                 pick(List.of(BucketVersioning.ENABLED, BucketVersioning.SUSPENDED)),
                                 false,
                                 null);
-                at.broadcast(() -> new ApplyBucketRules(at.command(), bucket, rules));
+                at.broadcast(() -> new ApplyBucketRules(at.command(), bucket, rules, null, null));
             }
             default -> collect();
         }

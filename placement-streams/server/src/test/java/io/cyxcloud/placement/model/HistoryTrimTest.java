@@ -190,7 +190,7 @@ final class HistoryTrimTest {
     private void delete(String key) {
         commands.append(
                 new DeleteObject(
-                        Given.command(++commandCount), Given.BUCKET, key, new Always(), nowMs),
+                        Given.command(++commandCount), Given.BUCKET, key, new Always(), nowMs, null, false),
                 ++nowMs);
     }
 

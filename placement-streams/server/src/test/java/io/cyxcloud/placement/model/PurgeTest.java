@@ -150,7 +150,7 @@ final class PurgeTest {
     @Test
     void anErasureDeletesANoncurrentVersionThatWasDeletedBefore() {
         var versioned = new BucketRules(1, BucketVersioning.ENABLED, false, null);
-        at.broadcast(() -> new ApplyBucketRules(at.command(), at.bucket, versioned));
+        at.broadcast(() -> new ApplyBucketRules(at.command(), at.bucket, versioned, null, null));
         Streamed old = at.streamed();
         at.put("secret", old, 0);
         ExactVersion version = currentVersion("secret");

@@ -141,7 +141,7 @@ public final class RandomCommands {
         var upload = Given.upload(1 + random.nextInt(4));
         return switch (random.nextInt(18)) {
             case 12, 13, 14, 15, 16, 17 -> versionCommand(id, key, number);
-            case 0 -> new DeleteObject(id, Given.BUCKET, key, new Always(), number);
+            case 0 -> new DeleteObject(id, Given.BUCKET, key, new Always(), number, null, false);
             case 1, 2 -> new StartUpload(id, Given.BUCKET, key, upload, Given.TEMPLATE, number);
             case 3, 4, 5 ->
                     new CommitPart(
@@ -149,7 +149,7 @@ public final class RandomCommands {
                             Given.BUCKET,
                             key,
                             upload,
-                            Given.part(1 + random.nextInt(2), random.nextInt(2), 5 << 20));
+                            Given.part(1 + random.nextInt(2), random.nextInt(2), 5 << 20), false);
             case 6, 7 ->
                     new CompleteUpload(
                             id,

@@ -93,7 +93,7 @@ final class RewrapTest {
         at.metadata.execute(
                 new StartUpload(at.command(), at.bucket, "part", upload, template, at.nowMs));
         var part = new UploadPart(1, "0".repeat(32), at.nowMs, Map.of(), stream());
-        at.metadata.execute(new CommitPart(at.command(), at.bucket, "part", upload, part));
+        at.metadata.execute(new CommitPart(at.command(), at.bucket, "part", upload, part, false));
 
         assertThat(uses())
                 .extracting(use -> use.kind() + " " + use.key())
@@ -207,7 +207,7 @@ final class RewrapTest {
     }
 
     private StreamManifest stream() {
-        return new StreamManifest(
+        return StreamManifest.uniform(
                 new StreamId(at.command().value()), 1 << 20, 1, 100, at.inline().key());
     }
 

@@ -188,7 +188,7 @@ final class SharedStreamTest {
     @Test
     void anErasureFindsDeletedNoncurrentVersionsThatShareAStreamWithTheCurrentOne() {
         var versioned = new BucketRules(1, BucketVersioning.ENABLED, false, null);
-        at.broadcast(() -> new ApplyBucketRules(at.command(), at.bucket, versioned));
+        at.broadcast(() -> new ApplyBucketRules(at.command(), at.bucket, versioned, null, null));
         ExactVersion original = currentVersion("source");
         copy("source", "source");
         ExactVersion firstCopy = currentVersion("source");
@@ -321,7 +321,7 @@ final class SharedStreamTest {
     }
 
     private CommitPart commit(UploadPart part) {
-        return new CommitPart(at.command(), at.bucket, "upload", Given.upload(1), part);
+        return new CommitPart(at.command(), at.bucket, "upload", Given.upload(1), part, false);
     }
 
     /** Erases a key and fences the copies in flight, as the command does. */

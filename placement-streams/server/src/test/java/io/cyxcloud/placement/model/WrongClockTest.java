@@ -188,7 +188,7 @@ class WrongClockTest {
     private void enableLock() {
         DefaultRetention retention = new DefaultRetention(LockMode.COMPLIANCE, 30, 0);
         BucketRules rules = new BucketRules(1, BucketVersioning.ENABLED, true, retention);
-        fold(new ApplyBucketRules(id(), Given.BUCKET, rules), T0);
+        fold(new ApplyBucketRules(id(), Given.BUCKET, rules, null, null), T0);
     }
 
     private VersionId put(long gatewayMs, long stampMs) {
@@ -200,7 +200,7 @@ class WrongClockTest {
     private CommitObject commit(long modifiedMs, long leaseEndMs) {
         StreamManifest plain = Given.stream(++number, 400);
         StreamManifest stream =
-                new StreamManifest(plain.stream(), 400, 1, 400, plain.key(), 400, leaseEndMs);
+                new StreamManifest(plain.stream(), 400, 1, 400, plain.key(), 400, leaseEndMs, null);
         ObjectVersion version =
                 Given.version(number, 400)
                         .withBody(new Streamed(List.of(stream)))

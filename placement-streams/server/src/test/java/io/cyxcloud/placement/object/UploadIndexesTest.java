@@ -56,7 +56,7 @@ class UploadIndexesTest {
     private UploadId start(int number) {
         UploadId upload = Given.upload(number);
         apply(new StartUpload(command(), BUCKET, "k", upload, Given.TEMPLATE, 1));
-        apply(new CommitPart(command(), BUCKET, "k", upload, Given.part(1, 7, 10)));
+        apply(new CommitPart(command(), BUCKET, "k", upload, Given.part(1, 7, 10), false));
         return upload;
     }
 
@@ -76,7 +76,7 @@ class UploadIndexesTest {
     }
 
     private void delete() {
-        apply(new DeleteObject(command(), BUCKET, "k", new Always(), 1));
+        apply(new DeleteObject(command(), BUCKET, "k", new Always(), 1, null, false));
     }
 
     private CommandId command() {

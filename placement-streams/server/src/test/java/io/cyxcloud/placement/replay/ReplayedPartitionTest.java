@@ -193,7 +193,7 @@ class ReplayedPartitionTest {
         StreamManifest plain = Given.stream(PLACED_STREAMS + number, 400);
         long leaseEndMs = nowMs + 5_000;
         StreamManifest stream =
-                new StreamManifest(plain.stream(), 400, 1, 400, plain.key(), 400, leaseEndMs);
+                new StreamManifest(plain.stream(), 400, 1, 400, plain.key(), 400, leaseEndMs, null);
         streams.add(stream);
         ChunkId chunk = new ChunkId(stream.stream(), 0);
         List<NodeId> nodes = IntStream.range(0, 14).mapToObj(i -> new NodeId("n" + i)).toList();

@@ -282,7 +282,7 @@ class PointInTimeRestoreTest {
             var _ =
                     client.execute(
                             new DeleteObject(
-                                    Given.command(3), Given.BUCKET, "gone", new Always(), 1));
+                                    Given.command(3), Given.BUCKET, "gone", new Always(), 1, null, false));
             List<RestoreStep> steps =
                     run(
                             client,
@@ -445,7 +445,7 @@ class PointInTimeRestoreTest {
         var _ =
                 metadata.execute(
                         new DeleteObject(
-                                Given.command(++number), Given.BUCKET, key, new Always(), 1));
+                                Given.command(++number), Given.BUCKET, key, new Always(), 1, null, false));
     }
 
     private void commit(String key, long content) {

@@ -466,7 +466,7 @@ class PlacementTopologyTest {
                         plain.lengthBytes(),
                         plain.key(),
                         plain.chunkSizeBytesMax(),
-                        leaseEndMs);
+                        leaseEndMs, null);
         pipe(
                 Topics.OBJECT_COMMANDS,
                 RecordKeys.ofObject(Given.BUCKET, key),

@@ -109,7 +109,7 @@ record AttachedSource(
     private static ObjectRow row(ListedKeyVersion listed, ObjectAttributes attributes) {
         long size = listed.sizeBytes();
         var stream =
-                new StreamManifest(
+                StreamManifest.uniform(
                         REMOTE,
                         size == 0 ? 0 : CHUNK_BYTES,
                         Math.toIntExact(Math.ceilDiv(size, CHUNK_BYTES)),

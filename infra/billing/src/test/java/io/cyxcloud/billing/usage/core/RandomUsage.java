@@ -459,7 +459,7 @@ final class RandomUsage {
 
     private static StreamManifest manifest(long size) {
         WrappedKey key = new WrappedKey("k", Bytes.EMPTY, Bytes.copyOf(new byte[8]));
-        return new StreamManifest(new StreamId(new UUID(0, 1)), 1 << 20, 1, size, key);
+        return StreamManifest.uniform(new StreamId(new UUID(0, 1)), 1 << 20, 1, size, key);
     }
 
     private CommandId command() {

@@ -35,7 +35,7 @@ class ChunkCheckTest {
                     "key",
                     new UploadId(new UUID(5, 6)),
                     1,
-                    new StreamManifest(
+                    StreamManifest.uniform(
                             CHUNK.stream(),
                             10,
                             1,

@@ -67,7 +67,7 @@ public final class Given {
     public static StreamManifest stream(long number, long lengthBytes) {
         int chunkBytes = 4 << 20;
         int chunks = (int) Math.ceilDiv(lengthBytes, (long) chunkBytes);
-        return new StreamManifest(
+        return StreamManifest.uniform(
                 new StreamId(id(number)),
                 lengthBytes == 0 ? 0 : chunkBytes,
                 chunks,
