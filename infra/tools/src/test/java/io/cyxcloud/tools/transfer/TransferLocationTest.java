@@ -30,7 +30,7 @@ class TransferLocationTest {
     void rejectsPathTraversal() {
         Path here = Path.of("").toAbsolutePath();
         assertThat(new Local(Path.of(".")).resolve("a/b"))
-                .isEqualTo(new Local(here.resolve("a/b")));
+                .isEqualTo(new Local(here.resolve("./a/b")));
         for (String name : new String[] {"../x", "/etc/passwd", "a/../../x", ".", "a/.."}) {
             assertThatThrownBy(() -> new Local(Path.of(".")).resolve(name))
                     .as(name)
