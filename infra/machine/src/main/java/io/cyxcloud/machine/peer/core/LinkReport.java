@@ -21,11 +21,17 @@ public record LinkReport(
         Set<Integer> lossy,
         boolean isLossSevere,
         boolean isExcluded) {
-    /** A machine's running part of a log quorum that survives the loss of any one machine. */
+    /** A machine's part in a log quorum for which any two machines with a vote suffice. */
     public enum Vote {
         LEADER,
         FOLLOWER,
-        NONE
+        /** The voter's disk works, but its replica does not run. */
+        STOPPED,
+        NONE;
+
+        boolean isRunning() {
+            return this == LEADER || this == FOLLOWER;
+        }
     }
 
     /** How many shards of a new chunk a machine can store, and how many a write needs. */
@@ -37,5 +43,13 @@ public record LinkReport(
         blockedPorts = Map.copyOf(blockedPorts);
         silent = Set.copyOf(silent);
         lossy = Set.copyOf(lossy);
+    }
+
+    boolean isVoting() {
+        return !isExcluded && vote.isRunning();
+    }
+
+    boolean canVote() {
+        return vote != Vote.NONE;
     }
 }
