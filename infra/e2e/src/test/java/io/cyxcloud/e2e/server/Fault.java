@@ -40,6 +40,7 @@ enum Fault {
     BLOCKED_PORT(Scope.NETWORK, on -> on.blockPort("DROP")),
     REFUSED_PORT(Scope.NETWORK, on -> on.blockPort("REJECT")),
     CUT_LINK(Scope.NETWORK, Injection::cutLink),
+    CUT_LINK_THEN_FROZEN_LOG(Scope.NETWORK, Injection::cutLinkThenFreezeLog),
     FLAPPING_LINK(Scope.NETWORK, Injection::flapLink),
     PACKET_LOSS(Scope.NETWORK, Injection::losePackets);
 

@@ -59,6 +59,12 @@ final class HealthChecks {
                 });
     }
 
+    /** Waits until only one end of a link passes its probe, and returns that end. */
+    Machine awaitIncludedEnd(Machine one, Machine other) throws InterruptedException {
+        polling().until(() -> passes(one, WRITE_PROBE) != passes(other, WRITE_PROBE));
+        return passes(one, WRITE_PROBE) ? one : other;
+    }
+
     void awaitReportedHealthy() {
         polling()
                 .untilAsserted(

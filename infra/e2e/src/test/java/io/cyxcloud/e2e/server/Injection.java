@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.e2e.server.ServerCluster.Machine;
 import io.cyxcloud.e2e.support.Shell;
 import io.cyxcloud.kafka.broker.JournalFile;
+import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.machine.disk.DiskSet;
 import io.cyxcloud.testkit.FileDamage;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.io.IOException;
@@ -213,6 +215,28 @@ record Injection(
         drop(List.of(peer), "");
         observe(machine.toString(), peer.toString());
         cluster.healNetwork();
+    }
+
+    /** The excluded end of the link must take over from the other. */
+    void cutLinkThenFreezeLog() throws Exception {
+        Machine peer = withdrawLink();
+        drop(List.of(peer), "");
+        observe(machine.toString(), peer.toString());
+        Machine included = health.awaitIncludedEnd(machine, peer);
+        DiskImage log =
+                included.images().stream().filter(Injection::holdsLog).findFirst().orElseThrow();
+        TestServer.report("freezing " + log.root());
+        new Injection(cluster, health, included, log, random).failDisk(log::freeze, log::thaw);
+        cluster.healNetwork();
+    }
+
+    private static boolean holdsLog(DiskImage image) {
+        Disk found = Disk.in(image.root()).orElseThrow();
+        return DiskSet.readRoster(found)
+                .flatMap(roster -> roster.machine(found.name().machine()))
+                .flatMap(owner -> owner.disk(found.number()))
+                .filter(entry -> entry.logSlot() != DiskEntry.NO_LOG_SLOT)
+                .isPresent();
     }
 
     void flapLink() throws Exception {
