@@ -183,7 +183,7 @@ final class DiskMonitor {
         }
     }
 
-    private List<Bay> filled() {
+    List<Bay> filled() {
         return bays.stream().filter(bay -> bay.disk().isPresent()).toList();
     }
 
@@ -200,7 +200,7 @@ final class DiskMonitor {
         return filled().stream().filter(other -> bay.metadataOnly() || !other.metadataOnly());
     }
 
-    private void judgePace(Bay bay, DiskSet.LogUse log) {
+    void judgePace(Bay bay, DiskSet.LogUse log) {
         List<WritePace> others =
                 comparableTo(bay)
                         .filter(other -> !fileSystem(other).equals(fileSystem(bay)))

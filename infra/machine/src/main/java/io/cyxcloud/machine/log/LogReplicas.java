@@ -35,7 +35,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -197,16 +196,12 @@ public final class LogReplicas implements AutoCloseable {
 
     /** Returns what the disks' monitor must know of the log. Does not block. */
     public DiskSet.LogUse use() {
-        Set<Integer> voters =
-                latest.map(LogState::voters)
-                        .filter(all -> all.size() < LogLayout.REPLICAS_MAX)
-                        .orElse(Set.of());
         return new DiskSet.LogUse(
                 servers()
                         .mapToLong(ReplicaServer::syncMark)
                         .reduce(Long::sum)
                         .orElseGet(System::nanoTime),
-                voters.stream().map(BrokerIds::disk).collect(Collectors.toSet()));
+                LogLayout.indispensable(latest.map(LogState::voters).orElse(Set.of())));
     }
 
     /** Returns a local broker, if it is serving. Does not block. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.machine.core.DiskEntry;
+import io.cyxcloud.machine.core.DiskName;
 import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineIdentity;
@@ -357,6 +358,28 @@ class DiskSetTest {
         assertThat(machine.states()).containsExactly("d1 FAILED", "d2 ACTIVE");
         machine.rounds(15);
         assertThat(events).containsExactly("failed m1-d1", "added m1-d1");
+    }
+
+    @Test
+    void aSlowDiskStaysWhileTheLogCannotDoWithoutIt() throws IOException {
+        // A disk is compared only with those on other file systems.
+        Path other = Files.createTempDirectory(Path.of("/dev/shm"), "slow");
+        try {
+            DiskMonitor monitor = start("a", "b", other.toString()).disks.monitor();
+            Bay slow = monitor.filled().getLast();
+            for (int i = 0; i < WritePace.SLOW_SYNCS; i++) {
+                for (Bay bay : monitor.filled()) {
+                    bay.pace().onWritten(true, bay.equals(slow) ? WritePace.SLOW_MS : 1);
+                }
+            }
+            monitor.judgePace(slow, new DiskSet.LogUse(0, Set.of(new DiskName(1, 3))));
+            assertThat(events).isEmpty();
+            monitor.judgePace(slow, new DiskSet.LogUse(0, Set.of(new DiskName(1, 1))));
+            assertThat(events).containsExactly("failed m1-d3");
+        } finally {
+            closeAll();
+            DirectoryTree.delete(other);
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.cyxcloud.machine.log.core;
 
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toSet;
 
 import io.cyxcloud.kafka.broker.core.LogState;
 import io.cyxcloud.machine.core.DiskEntry;
@@ -143,6 +144,13 @@ public final class LogLayout {
     /** Returns whether these voters are on several machines, of which any two have a quorum. */
     public static boolean anyTwoMachinesSuffice(Set<Integer> voters) {
         return voters.size() <= REPLICAS_MAX && machineCount(voters) > 1;
+    }
+
+    /** Returns the disks whose loss would leave these voters without a quorum. */
+    public static Set<DiskName> indispensable(Set<Integer> voters) {
+        return voters.size() < REPLICAS_MAX
+                ? voters.stream().map(BrokerIds::disk).collect(toSet())
+                : Set.of();
     }
 
     static long machineCount(Collection<Integer> ids) {
