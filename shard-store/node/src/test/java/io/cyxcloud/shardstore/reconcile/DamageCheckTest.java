@@ -2,6 +2,7 @@ package io.cyxcloud.shardstore.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.ShardEvent;
@@ -13,6 +14,8 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.TestDirectories;
 import io.cyxcloud.shardstore.engine.TestShards;
+import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
+import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
@@ -128,6 +131,39 @@ final class DamageCheckTest {
             second.damage().add();
 
             assertThat(check.progress(7)).isEqualTo(Heartbeat.SUSPECT);
+        }
+    }
+
+    @Test
+    void aLostDiskDoesNotKeepTheOthersUnderCheck() throws IOException {
+        List<Path> directories = List.of(root.resolve("a"), root.resolve("b"));
+        Duration often = Duration.ofMillis(1);
+        var probing = new DiskMaintenanceConfig(50, 1, Duration.ofDays(7), 1, often, often);
+        try (ShardEngine working = filled(directories.getFirst());
+                ShardEngine lost =
+                        ShardEngine.open(
+                                directories.getLast(), EngineConfig.of(1L << 40, probing))) {
+            Node node = new Node(working, new HashSet<>());
+            var check =
+                    new DamageCheck(
+                            NODE, List.of(working, lost), node, directories, node, () -> {});
+            working.endReplay();
+            lost.endReplay();
+            TestShards.put(lost, 2).join();
+            damage(directories.getLast(), ".seg", FileDamage.MISSING);
+            await().atMost(Duration.ofMinutes(1)).until(lost::isLost);
+            // Stands for a marker that cannot be deleted.
+            Files.createDirectories(directories.getLast().resolve(DamageCheck.MARKER + "/kept"));
+
+            lost.damage().add();
+            check.step(() -> 0, _ -> {});
+            assertThat(check.progress(7)).isEqualTo(7);
+
+            working.damage().add();
+            check.step(() -> 0, _ -> lost.damage().add());
+            assertThat(List.of(check.progress(7), check.progress(7)))
+                    .containsExactly(Heartbeat.SUSPECT, 7);
+            assertThat(directories.getFirst().resolve(DamageCheck.MARKER)).doesNotExist();
         }
     }
 
