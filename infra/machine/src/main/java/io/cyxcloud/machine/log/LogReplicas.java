@@ -35,7 +35,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,6 +75,10 @@ public final class LogReplicas implements AutoCloseable {
     private final Thread thread =
             Thread.ofPlatform().daemon().name("log-replicas").unstarted(this::run);
     private volatile Optional<LogState> latest = Optional.empty();
+
+    /** Unlike {@link #latest}, this is kept while no replica runs. */
+    private volatile Set<Integer> lastVoters = Set.of();
+
     private volatile BooleanSupplier isExcluded = () -> false;
     private Thread stamper = Thread.ofVirtual().unstarted(() -> {});
     private long stampedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
@@ -193,16 +196,12 @@ public final class LogReplicas implements AutoCloseable {
 
     /** Returns what the disks' monitor must know of the log. Does not block. */
     public DiskSet.LogUse use() {
-        Set<Integer> voters =
-                latest.map(LogState::voters)
-                        .filter(all -> all.size() < LogLayout.REPLICAS_MAX)
-                        .orElse(Set.of());
         return new DiskSet.LogUse(
                 servers()
                         .mapToLong(ReplicaServer::syncMark)
                         .reduce(Long::sum)
                         .orElseGet(System::nanoTime),
-                voters.stream().map(BrokerIds::disk).collect(Collectors.toSet()));
+                LogLayout.indispensable(latest.map(LogState::voters).orElse(Set.of())));
     }
 
     /** Returns a local broker, if it is serving. Does not block. */
@@ -216,10 +215,16 @@ public final class LogReplicas implements AutoCloseable {
     }
 
     private Vote vote() {
-        Set<Integer> voters = latest.map(LogState::voters).orElse(Set.of());
-        if (!LogLayout.survivesMachineLoss(voters)
-                || servers().noneMatch(server -> voters.contains(server.id()))) {
+        Set<Integer> voters = lastVoters;
+        if (roster.current().members().size() < LogLayout.REPLICAS_MAX
+                || !LogLayout.anyTwoMachinesSuffice(voters)) {
             return Vote.NONE;
+        }
+        if (servers().noneMatch(server -> voters.contains(server.id()))) {
+            List<DiskName> working = disks.healthy().stream().map(Disk::name).toList();
+            return voters.stream().map(BrokerIds::disk).anyMatch(working::contains)
+                    ? Vote.STOPPED
+                    : Vote.NONE;
         }
         return servers().anyMatch(ReplicaServer::isActiveController) ? Vote.LEADER : Vote.FOLLOWER;
     }
@@ -296,6 +301,7 @@ public final class LogReplicas implements AutoCloseable {
         Optional<LogState> log =
                 source.map(server -> states.read(metadata, server::isVoter, nowMs));
         latest = log;
+        lastVoters = log.map(LogState::voters).orElse(lastVoters);
         boolean waiting = updateReplicas(log, nowMs);
         if (nowMs - stampedMs >= LogStamps.PERIOD_MS) {
             stampedMs = nowMs;
