@@ -42,6 +42,7 @@ public record StreamLabel(
                 before + lastChunkBytes,
                 key,
                 chunkSizeBytesMax,
-                0, null);
+                0,
+                null);
     }
 }

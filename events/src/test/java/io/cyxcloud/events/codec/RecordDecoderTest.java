@@ -36,7 +36,8 @@ class RecordDecoderTest {
     private static final byte[] KEY = {1};
     private static final BucketId BUCKET = new BucketId(new UUID(1, 2));
     private static final ObjectCommand COMMAND =
-            new DeleteObject(new CommandId(new UUID(3, 4)), BUCKET, "k", new Always(), 5, null, false);
+            new DeleteObject(
+                    new CommandId(new UUID(3, 4)), BUCKET, "k", new Always(), 5, null, false);
     private static final byte[] VALUE = AvroCodec.forEvents(ObjectCommand.class).encode(COMMAND);
     private static final int OWNER =
             RecordKeys.partition(RecordKeys.ofObject(BUCKET, "k"), PARTITIONS);

@@ -111,7 +111,8 @@ final class StreamWrite {
                 feed.readBytes(),
                 key,
                 chunkCount == 0 ? 0 : sizes.largestBytes(),
-                leaseEndMs, null);
+                leaseEndMs,
+                null);
     }
 
     private void writeChunk(SegmentFeed feed, ChunkTarget firstTarget) throws IOException {

@@ -61,7 +61,13 @@ final class SyntheticCommands {
                     COMMAND.encode(
                             i % DELETE_INTERVAL == 0
                                     ? new DeleteObject(
-                                            new CommandId(id()), BUCKET, key, new Always(), i, null, false)
+                                            new CommandId(id()),
+                                            BUCKET,
+                                            key,
+                                            new Always(),
+                                            i,
+                                            null,
+                                            false)
                                     : new CommitObject(
                                             new CommandId(id()),
                                             BUCKET,

@@ -65,7 +65,8 @@ final class BenchObjects {
                         SIZE_BYTES,
                         KEY,
                         CHUNK_BYTES,
-                        nowMs + LEASE_MS, null);
+                        nowMs + LEASE_MS,
+                        null);
         ObjectVersion version =
                 new ObjectVersion(
                         new ObjectIdentity(new VersionId(UUID.randomUUID()), nowMs),

@@ -86,7 +86,8 @@ public final class MirrorCommand implements Callable<Integer> {
                     Stream.concat(
                                     plan.copies().stream()
                                             .map(item -> new Change("copy", item.label())),
-                                    surplus.stream().map(item -> new Change("delete", item.label())))
+                                    surplus.stream()
+                                            .map(item -> new Change("delete", item.label())))
                             .toList());
             return 0;
         }

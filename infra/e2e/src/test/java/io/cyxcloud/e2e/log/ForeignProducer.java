@@ -91,7 +91,9 @@ final class ForeignProducer implements AutoCloseable {
                                         bucket,
                                         key,
                                         new Always(),
-                                        1, null, false));
+                                        1,
+                                        null,
+                                        false));
         remember(
                 producer.send(
                                 new ProducerRecord<>(

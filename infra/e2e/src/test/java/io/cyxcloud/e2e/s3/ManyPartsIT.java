@@ -172,7 +172,8 @@ class ManyPartsIT {
             for (int number = 1; number < COUNT; number++) {
                 UploadPart part = part(number);
                 var command =
-                        new CommitPart(new CommandId(UUID.randomUUID()), id, KEY, upload, part, false);
+                        new CommitPart(
+                                new CommandId(UUID.randomUUID()), id, KEY, upload, part, false);
                 sent.add(
                         senders.submit(() ->
                                 assertThat(metadata.execute(command))

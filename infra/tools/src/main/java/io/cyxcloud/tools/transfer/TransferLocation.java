@@ -69,8 +69,8 @@ public sealed interface TransferLocation {
     /**
      * Resolves a relative name against this location.
      *
-     * @throws OperatorException if a local name is invalid, could escape the directory, or could
-     *     be another's file
+     * @throws OperatorException if a local name is invalid, could escape the directory, or could be
+     *     another's file
      */
     default TransferLocation resolve(String name) {
         return switch (this) {

@@ -129,8 +129,8 @@ class TransfersTest {
         Files.createSymbolicLink(tree.resolve("b"), Files.createDirectory(tree.resolve("a")));
         List<TransferItem> items = items(BUCKET);
 
-        assertThatThrownBy(() ->
-                        new Moves(transfers).move(BUCKET, new Local(tree), items, progress))
+        assertThatThrownBy(
+                        () -> new Moves(transfers).move(BUCKET, new Local(tree), items, progress))
                 .hasMessageContaining("nothing was moved");
     }
 

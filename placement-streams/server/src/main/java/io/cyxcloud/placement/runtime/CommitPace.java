@@ -16,6 +16,13 @@ public final class CommitPace {
     /** A commit costs the brokers and the instance as much as a dozen commands. */
     static final Duration INTERVAL_MIN = Duration.ofMillis(400);
 
+    /**
+     * Commands get this many times as long as a commit took before another is requested. Kafka
+     * Streams does not restart its own interval after a requested commit, so on a very slow disk
+     * the two would follow each other without a break.
+     */
+    static final int COST_FACTOR = 3;
+
     /** Longer than a small PUT takes on hard disks, and shorter than an idle poll. */
     static final Duration PAUSE = Duration.ofMillis(90);
 
@@ -25,12 +32,14 @@ public final class CommitPace {
     /** Weak, because a thread that drives processors without Kafka Streams never commits. */
     private final Set<Runnable> requests = Collections.newSetFromMap(new WeakHashMap<>());
 
-    private long committedNs;
+    private long polledNs;
+    private long dueNs;
     private long commandNs;
     private boolean isUrgent;
 
     CommitPace(long nowNs) {
-        committedNs = nowNs;
+        polledNs = nowNs;
+        dueNs = nowNs + INTERVAL_MIN.toNanos();
         commandNs = nowNs;
     }
 
@@ -56,15 +65,16 @@ public final class CommitPace {
 
     /** Requests a commit if one is due. */
     public void onPoll(long nowNs) {
-        if (nowNs - committedNs >= INTERVAL_MIN.toNanos()
-                && (isUrgent || nowNs - commandNs >= PAUSE.toNanos())) {
+        polledNs = nowNs;
+        if (nowNs - dueNs >= 0 && (isUrgent || nowNs - commandNs >= PAUSE.toNanos())) {
             requests.forEach(Runnable::run);
         }
     }
 
+    /** Notes a commit, whose cost is taken to be the time since the last poll. */
     public void onCommitted(long nowNs) {
         if (!requests.isEmpty()) {
-            committedNs = nowNs;
+            dueNs = nowNs + Math.max(INTERVAL_MIN.toNanos(), COST_FACTOR * (nowNs - polledNs));
         }
         requests.clear();
         isUrgent = false;

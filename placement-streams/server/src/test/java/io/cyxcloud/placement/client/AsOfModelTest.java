@@ -155,7 +155,13 @@ class AsOfModelTest {
             case 0 ->
                     metadata.execute(
                             new DeleteObject(
-                                    Given.command(number), Given.BUCKET, key, new Always(), 1, null, false));
+                                    Given.command(number),
+                                    Given.BUCKET,
+                                    key,
+                                    new Always(),
+                                    1,
+                                    null,
+                                    false));
             case 1, 2 ->
                     metadata.execute(
                             new DeleteObject(

@@ -192,7 +192,9 @@ class ModelTest {
         if (id == null) {
             return;
         }
-        ObjectReply reply = metadata.execute(new DeleteObject(command(), id, key, new Always(), 1, null, false));
+        ObjectReply reply =
+                metadata.execute(
+                        new DeleteObject(command(), id, key, new Always(), 1, null, false));
         if (model.containsKey(name)) {
             assertThat(reply).as(seedHint()).isInstanceOf(ObjectAccepted.class);
             model.get(name).objects.remove(key);
@@ -243,7 +245,12 @@ class ModelTest {
                     assertThat(
                                     metadata.execute(
                                             new CommitPart(
-                                                    command(), id, state.key(), upload, part, false)))
+                                                    command(),
+                                                    id,
+                                                    state.key(),
+                                                    upload,
+                                                    part,
+                                                    false)))
                             .as(seedHint())
                             .isInstanceOf(ObjectAccepted.class);
                     state.parts().put(part.number(), part);

@@ -382,7 +382,8 @@ class VersionModelTest {
     }
 
     private void delete(Bucket bucket, String key, WriteCondition condition) {
-        DeleteObject delete = new DeleteObject(command(), bucket.id, key, condition, nowMs, null, false);
+        DeleteObject delete =
+                new DeleteObject(command(), bucket.id, key, condition, nowMs, null, false);
         ObjectReply reply = metadata.execute(delete);
         Rejection expectedRejection = violation(bucket.current(key), condition);
         boolean versioned = bucket.versioning != BucketVersioning.UNVERSIONED;

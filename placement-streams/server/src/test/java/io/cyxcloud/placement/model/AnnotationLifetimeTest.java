@@ -262,7 +262,9 @@ final class AnnotationLifetimeTest {
                 new ApplyBucketRules(
                         at.command(),
                         at.bucket,
-                        new BucketRules(1, BucketVersioning.ENABLED, true, null), null, null));
+                        new BucketRules(1, BucketVersioning.ENABLED, true, null),
+                        null,
+                        null));
         grant("revoked");
         Point then =
                 fromSnapshot

@@ -54,7 +54,9 @@ final class CloneLifetimeTest {
         at.put("k", at.streamed(), 0);
         BucketId id = at.bucket.newSnapshot(UUID.randomUUID());
         at.broadcast(() -> new CreateClone(at.command(), at.bucket, id, "s", null));
-        at.broadcast(() -> new DeleteObject(at.command(), at.bucket, "k", new Always(), at.nowMs, null, false));
+        at.broadcast(() ->
+                new DeleteObject(
+                        at.command(), at.bucket, "k", new Always(), at.nowMs, null, false));
         assertThat(at.metadata.object(at.bucket, "k")).isPresent();
 
         at.nowMs += CloneDecider.PAUSE_MS_MAX;
@@ -104,7 +106,9 @@ final class CloneLifetimeTest {
                 new ApplyBucketRules(
                         at.command(),
                         at.bucket,
-                        new BucketRules(1, BucketVersioning.ENABLED, false, null), null, null));
+                        new BucketRules(1, BucketVersioning.ENABLED, false, null),
+                        null,
+                        null));
         at.put("k", at.streamed(), 0);
         ObjectRow first = at.current("k");
         BucketId older = clones.snapshot(at.bucket, "older");
@@ -146,7 +150,14 @@ final class CloneLifetimeTest {
         keys.subList(0, 4_390)
                 .forEach(key ->
                         at.metadata.execute(
-                                new DeleteObject(at.command(), fork, key, new Always(), at.nowMs, null, false)));
+                                new DeleteObject(
+                                        at.command(),
+                                        fork,
+                                        key,
+                                        new Always(),
+                                        at.nowMs,
+                                        null,
+                                        false)));
         assertThat(at.metadata.list(new ListQuery(fork, "", "", "", 100)).entries()).hasSize(10);
         assertThat(at.metadata.versions(new VersionsQuery(fork, "", "", "", null, 100)).entries())
                 .hasSize(10);
@@ -161,7 +172,8 @@ final class CloneLifetimeTest {
         BucketId fork = clones.fork(at.bucket, null, "fork");
         long thenMs = at.nowMs;
         at.metadata.execute(
-                new DeleteObject(at.command(), fork, "deleted", new Always(), at.nowMs, null, false));
+                new DeleteObject(
+                        at.command(), fork, "deleted", new Always(), at.nowMs, null, false));
         assertThat(at.metadata.listAsOf(new ListQuery(fork, "", "", "", 10), thenMs).entries())
                 .hasSize(2)
                 .allMatch(one -> at.metadata.findAsOf(fork, one.key(), thenMs).row() != null);
@@ -184,7 +196,9 @@ final class CloneLifetimeTest {
                 new ApplyBucketRules(
                         at.command(),
                         at.bucket,
-                        new BucketRules(1, BucketVersioning.ENABLED, false, null), null, null));
+                        new BucketRules(1, BucketVersioning.ENABLED, false, null),
+                        null,
+                        null));
         at.putPack("k");
         VersionName name = at.current("k").name();
         BucketId id = clones.snapshot(at.bucket, "s");

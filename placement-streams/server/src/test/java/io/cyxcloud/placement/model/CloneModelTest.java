@@ -118,7 +118,9 @@ final class CloneModelTest {
         switch (random.nextInt(20)) {
             case 0, 1, 2, 3, 4 -> put(bucket, key, body());
             case 5, 6 -> {
-                run(new DeleteObject(at.command(), bucket, key, new Always(), at.nowMs, null, false));
+                run(
+                        new DeleteObject(
+                                at.command(), bucket, key, new Always(), at.nowMs, null, false));
                 objects.remove(key);
             }
             case 7, 8 -> {

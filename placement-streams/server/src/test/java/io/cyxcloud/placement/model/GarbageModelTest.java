@@ -203,7 +203,9 @@ class GarbageModelTest {
                                         Given.BUCKET,
                                         key,
                                         new Always(),
-                                        nowMs, null, false),
+                                        nowMs,
+                                        null,
+                                        false),
                                 nowMs);
                 truth.replace(key, null, nowMs);
             }
@@ -381,7 +383,14 @@ class GarbageModelTest {
             Write write, long nowMs, List<TopicLog<ObjectCommand>> commands, Model truth) {
         StreamManifest stream =
                 new StreamManifest(
-                        write.stream(), 5, 1, 5, Given.stream(1, 5).key(), 5, write.leaseEndMs(), null);
+                        write.stream(),
+                        5,
+                        1,
+                        5,
+                        Given.stream(1, 5).key(),
+                        5,
+                        write.leaseEndMs(),
+                        null);
         ObjectVersion version = StreamWrites.version(write.stream().value(), stream, nowMs);
         commands.get(partition(write.key()))
                 .append(

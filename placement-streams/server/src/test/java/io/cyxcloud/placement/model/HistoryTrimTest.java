@@ -190,7 +190,13 @@ final class HistoryTrimTest {
     private void delete(String key) {
         commands.append(
                 new DeleteObject(
-                        Given.command(++commandCount), Given.BUCKET, key, new Always(), nowMs, null, false),
+                        Given.command(++commandCount),
+                        Given.BUCKET,
+                        key,
+                        new Always(),
+                        nowMs,
+                        null,
+                        false),
                 ++nowMs);
     }
 

@@ -223,7 +223,8 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     }
 
     void delete(String key) {
-        metadata.execute(new DeleteObject(command(), bucket, key, new Always(), nowMs, null, false));
+        metadata.execute(
+                new DeleteObject(command(), bucket, key, new Always(), nowMs, null, false));
     }
 
     /** Starts a restore. The race runs between the lookups of a key and its command. */

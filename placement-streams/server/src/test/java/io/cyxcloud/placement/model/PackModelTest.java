@@ -72,7 +72,9 @@ final class PackModelTest {
                     new ApplyBucketRules(
                             at.command(),
                             at.bucket,
-                            new BucketRules(1, BucketVersioning.ENABLED, false, null), null, null));
+                            new BucketRules(1, BucketVersioning.ENABLED, false, null),
+                            null,
+                            null));
         }
         for (int step = 0; step < 200; step++) {
             at.repeatsEvents = random.nextInt(4) == 0;

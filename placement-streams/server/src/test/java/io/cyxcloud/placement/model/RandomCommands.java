@@ -149,7 +149,8 @@ public final class RandomCommands {
                             Given.BUCKET,
                             key,
                             upload,
-                            Given.part(1 + random.nextInt(2), random.nextInt(2), 5 << 20), false);
+                            Given.part(1 + random.nextInt(2), random.nextInt(2), 5 << 20),
+                            false);
             case 6, 7 ->
                     new CompleteUpload(
                             id,

@@ -126,7 +126,8 @@ final class ReplicationQueueTest {
                             null, "", null, new ReplicaOrigin(sequence, name(sequence)));
             at.metadata.execute(
                     sequence % 3 == 0
-                            ? new DeleteObject(at.command(), at.bucket, "k", condition, 1, null, false)
+                            ? new DeleteObject(
+                                    at.command(), at.bucket, "k", condition, 1, null, false)
                             : new CommitObject(
                                     at.command(),
                                     at.bucket,

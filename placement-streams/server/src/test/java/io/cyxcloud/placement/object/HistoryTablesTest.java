@@ -31,7 +31,10 @@ class HistoryTablesTest {
     void anOverwrittenAndADeletedObjectAreReadAsOfTheirTime() {
         apply(100, inline(1, "a"));
         apply(200, inline(2, "a"));
-        apply(300, new DeleteObject(Given.command(3), Given.BUCKET, "a", new Always(), 1, null, false));
+        apply(
+                300,
+                new DeleteObject(
+                        Given.command(3), Given.BUCKET, "a", new Always(), 1, null, false));
         assertThat(versionAt("a", 99)).isZero();
         assertThat(versionAt("a", 100)).isEqualTo(1);
         assertThat(versionAt("a", 199)).isEqualTo(1);
@@ -53,7 +56,10 @@ class HistoryTablesTest {
         apply(100, inline(1, "a"));
         apply(110, inline(5, "ab"));
         apply(200, inline(2, "a"));
-        apply(300, new DeleteObject(Given.command(3), Given.BUCKET, "a", new Always(), 1, null, false));
+        apply(
+                300,
+                new DeleteObject(
+                        Given.command(3), Given.BUCKET, "a", new Always(), 1, null, false));
         apply(400, inline(4, "a"));
         apply(500, new EraseObject(Given.command(6), Given.BUCKET, "a", null, "me", false));
         for (long timeMs : new long[] {100, 250, 450, 500}) {

@@ -45,7 +45,9 @@ class ObjectScanTest {
                 new ApplyBucketRules(
                         Given.command(next++),
                         Given.BUCKET,
-                        new BucketRules(1, BucketVersioning.ENABLED, false, null), null, null));
+                        new BucketRules(1, BucketVersioning.ENABLED, false, null),
+                        null,
+                        null));
         for (int key = 0; key < KEYS; key++) {
             for (int version = 0; version < VERSIONS; version++) {
                 long number = next++;
@@ -60,7 +62,13 @@ class ObjectScanTest {
             if (key % 2 == 0) {
                 apply(
                         new DeleteObject(
-                                Given.command(next++), Given.BUCKET, key(key), new Always(), 1, null, false));
+                                Given.command(next++),
+                                Given.BUCKET,
+                                key(key),
+                                new Always(),
+                                1,
+                                null,
+                                false));
             }
         }
     }

@@ -40,9 +40,15 @@ class StoredSizesTest {
     @Test
     void countsPartsOfInProgressUpload() {
         apply(new StartUpload(Given.command(1), Given.BUCKET, "a", UPLOAD, Given.TEMPLATE, 1));
-        apply(new CommitPart(Given.command(2), Given.BUCKET, "a", UPLOAD, Given.part(1, 7, 100), false));
-        apply(new CommitPart(Given.command(3), Given.BUCKET, "a", UPLOAD, Given.part(2, 8, 50), false));
-        apply(new CommitPart(Given.command(4), Given.BUCKET, "a", UPLOAD, Given.part(2, 9, 30), false));
+        apply(
+                new CommitPart(
+                        Given.command(2), Given.BUCKET, "a", UPLOAD, Given.part(1, 7, 100), false));
+        apply(
+                new CommitPart(
+                        Given.command(3), Given.BUCKET, "a", UPLOAD, Given.part(2, 8, 50), false));
+        apply(
+                new CommitPart(
+                        Given.command(4), Given.BUCKET, "a", UPLOAD, Given.part(2, 9, 30), false));
         assertHolds(0, 130);
         apply(new ObjectCommand.AbortUpload(Given.command(5), Given.BUCKET, "a", UPLOAD, 1));
         assertHolds(0, 0);

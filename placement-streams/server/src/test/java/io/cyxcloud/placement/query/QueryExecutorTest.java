@@ -206,7 +206,8 @@ class QueryExecutorTest {
     void aResponseNamesNoExceptionClass() {
         var wrapped = new IllegalStateException(new IllegalStateException("no leader"));
 
-        assertThat(UnavailableResponse.of("failed", wrapped).detail()).isEqualTo("failed: no leader");
+        assertThat(UnavailableResponse.of("failed", wrapped).detail())
+                .isEqualTo("failed: no leader");
         assertThat(UnavailableResponse.of("failed", new Error()).detail()).isEqualTo("failed");
     }
 

@@ -282,7 +282,13 @@ class PointInTimeRestoreTest {
             var _ =
                     client.execute(
                             new DeleteObject(
-                                    Given.command(3), Given.BUCKET, "gone", new Always(), 1, null, false));
+                                    Given.command(3),
+                                    Given.BUCKET,
+                                    "gone",
+                                    new Always(),
+                                    1,
+                                    null,
+                                    false));
             List<RestoreStep> steps =
                     run(
                             client,
@@ -445,7 +451,13 @@ class PointInTimeRestoreTest {
         var _ =
                 metadata.execute(
                         new DeleteObject(
-                                Given.command(++number), Given.BUCKET, key, new Always(), 1, null, false));
+                                Given.command(++number),
+                                Given.BUCKET,
+                                key,
+                                new Always(),
+                                1,
+                                null,
+                                false));
     }
 
     private void commit(String key, long content) {

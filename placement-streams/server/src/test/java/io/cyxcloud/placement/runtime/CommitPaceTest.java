@@ -38,6 +38,18 @@ class CommitPaceTest {
     }
 
     @Test
+    void aSlowCommitPostponesTheNextRequest() {
+        long costNs = 5 * INTERVAL_NS;
+        pace.onChange(AggregateKind.BUCKETS, request, 0);
+        pace.onCommitted(costNs);
+
+        pace.onChange(AggregateKind.BUCKETS, request, costNs);
+        long dueNs = costNs + CommitPace.COST_FACTOR * costNs;
+        assertThat(commitsAt(dueNs - 1)).isFalse();
+        assertThat(commitsAt(dueNs)).isTrue();
+    }
+
+    @Test
     void neverCallsAClosedTask() {
         pace.onChange(AggregateKind.BUCKETS, request, 0);
         pace.cancel(request);

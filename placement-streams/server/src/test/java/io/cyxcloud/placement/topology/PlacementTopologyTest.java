@@ -466,7 +466,8 @@ class PlacementTopologyTest {
                         plain.lengthBytes(),
                         plain.key(),
                         plain.chunkSizeBytesMax(),
-                        leaseEndMs, null);
+                        leaseEndMs,
+                        null);
         pipe(
                 Topics.OBJECT_COMMANDS,
                 RecordKeys.ofObject(Given.BUCKET, key),

@@ -255,7 +255,8 @@ class TransitionPassTest {
     private static Streamed parts() {
         return new Streamed(
                 Stream.generate(() ->
-                                StreamManifest.uniform(new StreamId(UUID.randomUUID()), 9, 1, 9, key()))
+                                StreamManifest.uniform(
+                                        new StreamId(UUID.randomUUID()), 9, 1, 9, key()))
                         .limit(2)
                         .toList());
     }

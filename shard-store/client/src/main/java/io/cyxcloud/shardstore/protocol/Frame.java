@@ -66,7 +66,12 @@ public sealed interface Frame {
         /** Returns the HELLO of this build. */
         public static Hello of(int requestsMax, int bytesMax) {
             return new Hello(
-                    VERSION, VERSION, FrameFormat.BODY_SIZE_BYTES_MAX, requestsMax, bytesMax, false);
+                    VERSION,
+                    VERSION,
+                    FrameFormat.BODY_SIZE_BYTES_MAX,
+                    requestsMax,
+                    bytesMax,
+                    false);
         }
 
         public Hello withBackground(boolean background) {

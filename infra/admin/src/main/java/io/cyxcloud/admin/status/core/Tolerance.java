@@ -74,7 +74,8 @@ public record Tolerance(List<Domains> domains, String statement) {
                 DiskAdvice.isOfServers(map)
                         ? ""
                         : " This does not cover the key file, or roles other than disks and brokers.";
-        return new Tolerance(List.copyOf(domains), describe(domains, chunks, log, outageCause) + scope);
+        return new Tolerance(
+                List.copyOf(domains), describe(domains, chunks, log, outageCause) + scope);
     }
 
     private static int shardsSurvive(

@@ -118,7 +118,8 @@ class ClusterStatusTest {
         var verdict =
                 HealthVerdict.of(List.of("no log. Start it"), List.of("d1 is gone. Resume", "d2"));
         assertThat(StatusReport.text(verdict).lines())
-                .containsExactly("UNAVAILABLE: no log.", "  Start it", "- d1 is gone. Resume", "- d2");
+                .containsExactly(
+                        "UNAVAILABLE: no log.", "  Start it", "- d1 is gone. Resume", "- d2");
     }
 
     @Test

@@ -252,7 +252,8 @@ final class InstanceClient implements AutoCloseable {
                 .toCompletionStage()
                 .toCompletableFuture()
                 .orTimeout(withinMs, TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> UnavailableResponse.of(to + " does not respond", failure));
+                .exceptionally(
+                        failure -> UnavailableResponse.of(to + " does not respond", failure));
     }
 
     @Override

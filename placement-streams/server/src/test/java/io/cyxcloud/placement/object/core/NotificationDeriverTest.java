@@ -128,7 +128,15 @@ class NotificationDeriverTest {
         String version = ExactVersion.ofUpload(upload.version()).text();
         assertThat(when(new StartUpload(command(1), BUCKET, "k", upload, Given.TEMPLATE, 9)))
                 .isEmpty();
-        assertThat(when(new CommitPart(command(2), BUCKET, "k", upload, Given.part(3, 7, 10), false)))
+        assertThat(
+                        when(
+                                new CommitPart(
+                                        command(2),
+                                        BUCKET,
+                                        "k",
+                                        upload,
+                                        Given.part(3, 7, 10),
+                                        false)))
                 .containsExactly(
                         new ObjectNotification(
                                 "hook",

@@ -160,7 +160,8 @@ class ObjectDeciderTest {
 
     @Test
     void acceptsDeletionOfMissingKey() {
-        DeleteObject delete = new DeleteObject(command(3), BUCKET, "k", new Always(), 7, null, false);
+        DeleteObject delete =
+                new DeleteObject(command(3), BUCKET, "k", new Always(), 7, null, false);
         assertThat(when(given(), delete)).isEqualTo(Decision.reply(new ObjectAccepted()));
         assertThat(when(given(committed(1)), delete))
                 .isEqualTo(
@@ -180,13 +181,17 @@ class ObjectDeciderTest {
         ObjectState fenced = given(started(), new BucketFenced(BUCKET, deletion(1), false));
         assertRejected(when(fenced, commit(2, new Always())), Rejection.BUCKET_FENCED);
         assertRejected(
-                when(fenced, new DeleteObject(command(3), BUCKET, "k", new Always(), 7, null, false)),
+                when(
+                        fenced,
+                        new DeleteObject(command(3), BUCKET, "k", new Always(), 7, null, false)),
                 Rejection.BUCKET_FENCED);
         assertRejected(
                 when(fenced, new StartUpload(command(4), BUCKET, "k", upload(2), TEMPLATE, 7)),
                 Rejection.BUCKET_FENCED);
         assertRejected(
-                when(fenced, new CommitPart(command(5), BUCKET, "k", upload(1), part(1, 1, 1), false)),
+                when(
+                        fenced,
+                        new CommitPart(command(5), BUCKET, "k", upload(1), part(1, 1, 1), false)),
                 Rejection.BUCKET_FENCED);
         assertRejected(when(fenced, complete(1)), Rejection.BUCKET_FENCED);
     }
@@ -360,14 +365,25 @@ class ObjectDeciderTest {
                 when(aborted, new AbortUpload(command(6), BUCKET, "k", upload(1), 9)),
                 Rejection.NO_SUCH_UPLOAD);
         assertRejected(
-                when(aborted, new CommitPart(command(5), BUCKET, "k", upload(1), part(1, 1, 1), false)),
+                when(
+                        aborted,
+                        new CommitPart(command(5), BUCKET, "k", upload(1), part(1, 1, 1), false)),
                 Rejection.NO_SUCH_UPLOAD);
     }
 
     @Test
     void acceptsRetriedAndReplacedParts() {
         ObjectState state = given(started(), partCommitted(1, 11, 10));
-        assertThat(when(state, new CommitPart(command(5), BUCKET, "k", upload(1), part(1, 11, 10), false)))
+        assertThat(
+                        when(
+                                state,
+                                new CommitPart(
+                                        command(5),
+                                        BUCKET,
+                                        "k",
+                                        upload(1),
+                                        part(1, 11, 10),
+                                        false)))
                 .isEqualTo(Decision.reply(new ObjectAccepted()));
         assertThat(
                         when(
@@ -377,7 +393,8 @@ class ObjectDeciderTest {
                                                 BUCKET,
                                                 "k",
                                                 upload(1),
-                                                part(1, 12, 20), false))
+                                                part(1, 12, 20),
+                                                false))
                                 .events())
                 .containsExactly(partCommitted(1, 12, 20));
     }

@@ -63,7 +63,8 @@ class StreamReferencesTest {
                         Given.BUCKET,
                         "k",
                         Given.upload(1),
-                        Given.part(number, content, PART_BYTES), false));
+                        Given.part(number, content, PART_BYTES),
+                        false));
     }
 
     private void start() {
@@ -128,7 +129,16 @@ class StreamReferencesTest {
                                         new IfAbsent())))
                 .as("rejected, so its stream becomes an orphan")
                 .isEmpty();
-        assertThat(when(new DeleteObject(Given.command(3), Given.BUCKET, "k", new Always(), 6, null, false)))
+        assertThat(
+                        when(
+                                new DeleteObject(
+                                        Given.command(3),
+                                        Given.BUCKET,
+                                        "k",
+                                        new Always(),
+                                        6,
+                                        null,
+                                        false)))
                 .containsExactly(released(2, version(2)));
     }
 

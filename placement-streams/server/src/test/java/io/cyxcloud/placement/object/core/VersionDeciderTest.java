@@ -148,7 +148,8 @@ class VersionDeciderTest {
 
     @Test
     void onlyNewerRulesAreApplied() {
-        ApplyBucketRules apply = new ApplyBucketRules(command(9), BUCKET, ENABLED.rules(), null, null);
+        ApplyBucketRules apply =
+                new ApplyBucketRules(command(9), BUCKET, ENABLED.rules(), null, null);
         assertThat(when(given(), apply)).isEqualTo(Decision.of(new ObjectAccepted(), ENABLED));
         assertThat(when(given(ENABLED, SUSPENDED), apply))
                 .isEqualTo(Decision.reply(new ObjectAccepted()));
