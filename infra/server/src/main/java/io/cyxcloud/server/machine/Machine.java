@@ -320,15 +320,11 @@ public final class Machine implements AutoCloseable {
         return findings;
     }
 
-    /**
-     * Returns what is known of the cluster within a time, also during startup. While a link or a
-     * machine is known to have failed, it waits half as long: a read that is late by then is most
-     * likely waiting for a failover, which takes longer than the other half. Thread-safe.
-     */
+    /** Returns what is known of the cluster within a time, also during startup. Thread-safe. */
     public ClusterStatus status(Duration timeout) throws InterruptedException {
         ClusterStatusReader reader = statusReader;
         return reader != null
-                ? reader.read(linkProblems.get().isEmpty() ? timeout : timeout.dividedBy(2))
+                ? reader.read(timeout)
                 : ClusterStatus.unknown(
                         System.currentTimeMillis(),
                         HealthVerdict.of(List.of("the log is not available yet"), findings()));
