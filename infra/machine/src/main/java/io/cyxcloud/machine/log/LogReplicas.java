@@ -75,10 +75,6 @@ public final class LogReplicas implements AutoCloseable {
     private final Thread thread =
             Thread.ofPlatform().daemon().name("log-replicas").unstarted(this::run);
     private volatile Optional<LogState> latest = Optional.empty();
-
-    /** Unlike {@link #latest}, this is kept while no replica runs. */
-    private volatile Set<Integer> lastVoters = Set.of();
-
     private volatile BooleanSupplier isExcluded = () -> false;
     private Thread stamper = Thread.ofVirtual().unstarted(() -> {});
     private long stampedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
@@ -215,16 +211,10 @@ public final class LogReplicas implements AutoCloseable {
     }
 
     private Vote vote() {
-        Set<Integer> voters = lastVoters;
-        if (roster.current().members().size() < LogLayout.REPLICAS_MAX
-                || !LogLayout.anyTwoMachinesSuffice(voters)) {
+        Set<Integer> voters = latest.map(LogState::voters).orElse(Set.of());
+        if (!LogLayout.survivesMachineLoss(voters)
+                || servers().noneMatch(server -> voters.contains(server.id()))) {
             return Vote.NONE;
-        }
-        if (servers().noneMatch(server -> voters.contains(server.id()))) {
-            List<DiskName> working = disks.healthy().stream().map(Disk::name).toList();
-            return voters.stream().map(BrokerIds::disk).anyMatch(working::contains)
-                    ? Vote.STOPPED
-                    : Vote.NONE;
         }
         return servers().anyMatch(ReplicaServer::isActiveController) ? Vote.LEADER : Vote.FOLLOWER;
     }
@@ -301,7 +291,6 @@ public final class LogReplicas implements AutoCloseable {
         Optional<LogState> log =
                 source.map(server -> states.read(metadata, server::isVoter, nowMs));
         latest = log;
-        lastVoters = log.map(LogState::voters).orElse(lastVoters);
         boolean waiting = updateReplicas(log, nowMs);
         if (nowMs - stampedMs >= LogStamps.PERIOD_MS) {
             stampedMs = nowMs;

@@ -141,9 +141,9 @@ public final class LogLayout {
                 .min(Comparator.naturalOrder());
     }
 
-    /** Returns whether these voters are on several machines, of which any two have a quorum. */
-    public static boolean anyTwoMachinesSuffice(Set<Integer> voters) {
-        return voters.size() <= REPLICAS_MAX && machineCount(voters) > 1;
+    /** Returns whether these are three voters on three machines. */
+    public static boolean survivesMachineLoss(Set<Integer> voters) {
+        return voters.size() == REPLICAS_MAX && machineCount(voters) == REPLICAS_MAX;
     }
 
     /** Returns the disks whose loss would leave these voters without a quorum. */

@@ -34,11 +34,8 @@ public final class Connectivity {
     /** After a start or a full partition, the links come up within this time of each other. */
     private static final int SETTLE_TICKS = 12;
 
-    /** How long the others must need an excluded machine before it returns to help. */
+    /** How long the others must lack a majority before an excluded machine returns to help. */
     private static final int NEEDED_TICKS = 6;
-
-    /** How long the others count on the voter of a machine that has returned to start. */
-    private static final int RESTART_TICKS = 120;
 
     private static final int STABLE_TICKS_MIN = 20;
     private static final int STABLE_TICKS_MAX = 160;
@@ -70,7 +67,6 @@ public final class Connectivity {
     private long majorityTicks;
     private long includedTicks = RELAPSE_TICKS;
     private int stableTicks = STABLE_TICKS_MIN;
-    private int restartTicksLeft;
     private boolean isExcluded;
 
     public Connectivity(int self) {
@@ -106,11 +102,7 @@ public final class Connectivity {
 
     /** Advances the time and decides, given the numbers of the other members. */
     public void tick(Set<Integer> peers, Vote ownVote, WriteShare ownShare) {
-        if (!isExcluded) {
-            restartTicksLeft = ownVote.isRunning() ? 0 : Math.max(0, restartTicksLeft - 1);
-        }
-        // A voter that has stopped for another reason than an exclusion may never start.
-        vote = ownVote == Vote.STOPPED && restartTicksLeft == 0 ? Vote.NONE : ownVote;
+        vote = ownVote;
         share = ownShare;
         links.keySet().retainAll(peers);
         peers.forEach(peer -> links.computeIfAbsent(peer, _ -> new LinkHistory()).tick());
@@ -129,7 +121,6 @@ public final class Connectivity {
             isExcluded = !mayReturn();
         } else if (mustStepAside()) {
             isExcluded = true;
-            restartTicksLeft = vote == Vote.NONE ? 0 : RESTART_TICKS;
             stableTicks =
                     includedTicks < RELAPSE_TICKS
                             ? Math.min(2 * stableTicks, STABLE_TICKS_MAX)
@@ -145,7 +136,7 @@ public final class Connectivity {
     /** Returns whether this machine needs another for the log's quorum, and hears from none. */
     public boolean isCutOff() {
         return position == Position.ALONE
-                && vote.isRunning()
+                && vote != Vote.NONE
                 && links.values().stream().allMatch(LinkHistory::isSilent);
     }
 
@@ -162,8 +153,7 @@ public final class Connectivity {
     }
 
     private Position positionIn(Set<Integer> majority) {
-        // Nobody steps aside for a majority until its voters have returned.
-        if (!matrix().hasIncludedQuorum(majority)) {
+        if (majority.isEmpty()) {
             return reports.size() == 1 && !links.isEmpty() ? Position.ALONE : Position.NO_MAJORITY;
         }
         return majority.contains(self) ? Position.IN_MAJORITY : Position.OUTSIDE_MAJORITY;

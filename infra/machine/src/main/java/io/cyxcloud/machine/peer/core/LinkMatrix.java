@@ -1,12 +1,12 @@
 package io.cyxcloud.machine.peer.core;
 
+import io.cyxcloud.machine.peer.core.LinkReport.Vote;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Who reaches whom, among the machines with a recent report. Immutable. */
@@ -25,39 +25,21 @@ final class LinkMatrix {
 
     /**
      * Chooses a fully connected majority of the members that has the log's quorum. It prefers one
-     * that can write shards, even over lossy links, and even if a stopped voter must start for it.
+     * that can write shards, even over lossy links.
      *
      * @return machine numbers; empty if none is found
      */
     Set<Integer> majority(int memberCount) {
         int writeQuorum = reports.stream().mapToInt(one -> one.share().quorum()).max().orElse(0);
-        return searchWritable(memberCount, LinkReport::isVoting, writeQuorum)
-                .or(() -> searchWritable(memberCount, LinkReport::canVote, writeQuorum))
-                .or(() -> search(memberCount, LinkReport::isVoting, this::isFailed, 0))
+        return search(memberCount, this::isFailed, writeQuorum)
+                .or(() -> search(memberCount, LinkMatrix::isBroken, writeQuorum))
+                .or(() -> search(memberCount, this::isFailed, 0))
                 .orElse(Set.of());
-    }
-
-    /** Returns whether those of the machines that are not excluded have the log's quorum. */
-    boolean hasIncludedQuorum(Set<Integer> machines) {
-        return reports.stream()
-                        .filter(one -> machines.contains(one.machine()))
-                        .filter(one -> !one.isExcluded() && one.canVote())
-                        .count()
-                >= QUORUM;
-    }
-
-    private Optional<Set<Integer>> searchWritable(
-            int memberCount, Predicate<LinkReport> votes, int writeQuorum) {
-        return search(memberCount, votes, this::isFailed, writeQuorum)
-                .or(() -> search(memberCount, votes, LinkMatrix::isBroken, writeQuorum));
     }
 
     /** The search is greedy, and complete for three machines. */
     private Optional<Set<Integer>> search(
-            int memberCount,
-            Predicate<LinkReport> votes,
-            BiPredicate<LinkReport, LinkReport> isUnusable,
-            int shardsMin) {
+            int memberCount, BiPredicate<LinkReport, LinkReport> isUnusable, int shardsMin) {
         List<LinkReport> ranked =
                 reports.stream()
                         .sorted(
@@ -75,9 +57,12 @@ final class LinkMatrix {
                     chosen.add(next);
                 }
             }
-            long voteCount = chosen.stream().filter(votes).count();
+            long votes =
+                    chosen.stream()
+                            .filter(one -> !one.isExcluded() && one.vote() != Vote.NONE)
+                            .count();
             int shardCount = chosen.stream().mapToInt(one -> one.share().shardCount()).sum();
-            if (2 * chosen.size() > memberCount && voteCount >= QUORUM && shardCount >= shardsMin) {
+            if (2 * chosen.size() > memberCount && votes >= QUORUM && shardCount >= shardsMin) {
                 return Optional.of(
                         chosen.stream().map(LinkReport::machine).collect(Collectors.toSet()));
             }

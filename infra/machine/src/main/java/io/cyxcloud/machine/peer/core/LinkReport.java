@@ -21,17 +21,11 @@ public record LinkReport(
         Set<Integer> lossy,
         boolean isLossSevere,
         boolean isExcluded) {
-    /** A machine's part in a log quorum for which any two machines with a vote suffice. */
+    /** A machine's running part of a log quorum that survives the loss of any one machine. */
     public enum Vote {
         LEADER,
         FOLLOWER,
-        /** The voter's disk works, but its replica does not run. */
-        STOPPED,
-        NONE;
-
-        boolean isRunning() {
-            return this == LEADER || this == FOLLOWER;
-        }
+        NONE
     }
 
     /** How many shards of a new chunk a machine can store, and how many a write needs. */
@@ -43,13 +37,5 @@ public record LinkReport(
         blockedPorts = Map.copyOf(blockedPorts);
         silent = Set.copyOf(silent);
         lossy = Set.copyOf(lossy);
-    }
-
-    boolean isVoting() {
-        return !isExcluded && vote.isRunning();
-    }
-
-    boolean canVote() {
-        return vote != Vote.NONE;
     }
 }

@@ -7,10 +7,8 @@ import io.cyxcloud.machine.peer.core.LinkReport.WriteShare;
 import io.cyxcloud.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
@@ -23,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs machines on a simulated network. Their ticks and probes interleave in a seeded order. */
 class ConnectivityTest {
-    private static final int REPLICA_START_TICKS_MAX = 40;
 
     private final Random random = new Random(Seeds.next());
     private final List<Connectivity> machines = new ArrayList<>();
@@ -33,8 +30,6 @@ class ConnectivityTest {
     private BiPredicate<Integer, Integer> blocksCall = (_, _) -> false;
     private BiPredicate<Integer, Integer> dropsDatagram = (_, _) -> false;
     private BiPredicate<Integer, Integer> blocksPort = (_, _) -> false;
-    private final Map<Integer, Long> startRounds = new HashMap<>();
-    private final Set<Integer> failingToStart = new HashSet<>();
     private Set<Integer> lackingDisk = Set.of();
     private int leader = 1;
     private long round;
@@ -117,75 +112,6 @@ class ConnectivityTest {
         assertThat(run(60)).containsExactly(excluded);
     }
 
-    @ParameterizedTest
-    @CsvSource({"true, true", "true, false", "false, true"})
-    void theEndsOfACutLinkChangePlacesOnceIfADiskFails(boolean holdsLog, boolean holdsShards) {
-        startWithThirdExcluded();
-        voters.removeIf(one -> holdsLog && one == 2);
-        lackingDisk = holdsShards ? Set.of(2) : Set.of();
-        assertThat(run(8)).containsExactly(3, 2);
-        assertThat(run(random.nextInt(100))).isEmpty();
-        voters.add(2);
-        lackingDisk = Set.of();
-        assertThat(run(200)).isEmpty();
-        blocksCall = (_, _) -> false;
-        assertThat(run(15)).containsExactly(2);
-    }
-
-    @Test
-    void theEndsOfACutLinkKeepTheirPlacesUnlessAChangeRestoresWrites() {
-        startWithThirdExcluded();
-        for (int i = 0; i < 10; i++) {
-            lackingDisk = Set.of(2);
-            assertThat(run(1)).isEmpty();
-            lackingDisk = Set.of();
-            assertThat(run(3)).isEmpty();
-        }
-        for (Set<Integer> lacking : List.of(Set.of(1), Set.of(3), Set.of(2, 3))) {
-            lackingDisk = lacking;
-            assertThat(run(60)).isEmpty();
-        }
-        voters.remove(3);
-        lackingDisk = Set.of(2);
-        assertThat(run(60)).isEmpty();
-    }
-
-    @Test
-    void aMachineWhoseVoterDoesNotStartIsTriedOnce() {
-        startWithThirdExcluded();
-        failingToStart.add(3);
-        lackingDisk = Set.of(2);
-        assertThat(run(8)).containsExactly(3, 2);
-        assertThat(run(600)).containsExactly(2, 3);
-    }
-
-    @Test
-    void theExcludedMachineReplacesAVoterThatStopsOnAWorkingDisk() {
-        startWithThirdExcluded();
-        failingToStart.add(2);
-        assertThat(run(8)).containsExactly(3, 2);
-        assertThat(run(600)).isEmpty();
-    }
-
-    @Test
-    void anySequenceOfDiskFailuresBehindACutLinkSettlesOnMachinesThatCanWrite() {
-        startWithThirdExcluded();
-        for (int fault = 0; fault < 20; fault++) {
-            int victim = random.nextInt(2, 4);
-            lackingDisk = Set.of(victim);
-            boolean isLast = fault == 19;
-            voters.removeIf(one -> one == victim && isLast);
-            var _ = run(random.nextInt(10));
-            if (isLast || random.nextBoolean()) {
-                var _ = run(90);
-                assertThat(run(90)).isEmpty();
-                assertThat(numbers())
-                        .filteredOn(one -> machine(one).isExcluded())
-                        .containsExactly(victim);
-            }
-        }
-    }
-
     @Test
     void aLossyMachineServesWhileWritesNeedIt() {
         start(3);
@@ -259,12 +185,6 @@ class ConnectivityTest {
         return (from, to) -> Set.of(from, to).equals(Set.of(one, other));
     }
 
-    private void startWithThirdExcluded() {
-        start(3);
-        blocksCall = between(2, 3);
-        assertThat(run(100)).containsExactly(3);
-    }
-
     private void start(int count) {
         IntStream.rangeClosed(1, count).forEach(number -> machines.add(new Connectivity(number)));
         for (int from : numbers()) {
@@ -292,17 +212,12 @@ class ConnectivityTest {
 
     private void tick(int number, Set<Integer> peers) {
         if (!paused.contains(number)) {
-            if (machine(number).isExcluded()) {
-                startRounds.put(number, round + random.nextInt(1, REPLICA_START_TICKS_MAX));
-            }
-            boolean runs =
-                    round >= startRounds.getOrDefault(number, 0L)
-                            && !failingToStart.contains(number);
-            Vote vote = !runs ? Vote.STOPPED : number == leader ? Vote.LEADER : Vote.FOLLOWER;
+            Vote vote = number == leader ? Vote.LEADER : Vote.FOLLOWER;
+            boolean votes = voters.contains(number) && !machine(number).isExcluded();
             machine(number)
                     .tick(
                             peers,
-                            voters.contains(number) ? vote : Vote.NONE,
+                            votes ? vote : Vote.NONE,
                             new WriteShare(lackingDisk.contains(number) ? 1 : 2, 4));
         }
     }
