@@ -15,7 +15,6 @@ import io.cyxcloud.machine.core.Roster;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.machine.disk.DiskSet;
 import io.cyxcloud.machine.disk.RosterStore;
-import io.cyxcloud.machine.log.core.BrokerIds;
 import io.cyxcloud.machine.log.core.LogLayout;
 import io.cyxcloud.machine.log.core.SlotPlanner;
 import io.cyxcloud.machine.peer.PeerProbes;

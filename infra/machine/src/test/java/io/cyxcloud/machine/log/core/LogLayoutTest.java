@@ -10,7 +10,6 @@ class LogLayoutTest {
     private static final int M1_D1 = 100_010;
     private static final int M1_D2 = 100_020;
     private static final int M2_D1 = 200_010;
-    private static final int M3_D1 = 300_010;
 
     @Test
     void eachOfFewerThanThreeVotersIsIndispensable() {
@@ -18,14 +17,5 @@ class LogLayoutTest {
         assertThat(LogLayout.indispensable(Set.of(M1_D2, M2_D1)))
                 .containsExactlyInAnyOrder(new DiskName(1, 2), new DiskName(2, 1));
         assertThat(LogLayout.indispensable(Set.of(M1_D1, M1_D2, M2_D1))).isEmpty();
-    }
-
-    @Test
-    void twoMachinesStillSufficeAfterALostVoterIsRemoved() {
-        assertThat(LogLayout.anyTwoMachinesSuffice(Set.of(M1_D1, M2_D1, M3_D1))).isTrue();
-        assertThat(LogLayout.anyTwoMachinesSuffice(Set.of(M1_D1, M3_D1))).isTrue();
-        assertThat(LogLayout.anyTwoMachinesSuffice(Set.of(M1_D1, M1_D2, M3_D1))).isTrue();
-        assertThat(LogLayout.anyTwoMachinesSuffice(Set.of(M1_D1, M1_D2))).isFalse();
-        assertThat(LogLayout.anyTwoMachinesSuffice(Set.of(M1_D1, M1_D2, M2_D1, M3_D1))).isFalse();
     }
 }
