@@ -343,8 +343,8 @@ public final class RecoverCommand implements Callable<Integer> {
         LogRecovery.Report result = recovery.run(brokers.start());
         Terminal.print(spec, json ? EventJson.render(result) : "Restored:\n" + result);
         progress(
-                "The shards of lost writes are deleted after metadata.unplacedRetention. Until"
-                        + " then, 'cyxcloud salvage' can read them.");
+                "The shards of lost writes are deleted after 8 days. Until then,"
+                        + " 'cyxcloud salvage' can read them.");
         return true;
     }
 

@@ -135,8 +135,7 @@ public final class UserCommand {
                             names = "--buckets",
                             paramLabel = "N",
                             description =
-                                    "Maximum number of buckets. 0 selects the default,"
-                                            + " gateway.bucketsPerUserMax.")
+                                    "Maximum number of buckets. 0 selects the default, 10,000.")
                     @Nullable Long buckets)
             throws InterruptedException, IOException {
         if (buckets != null && buckets < 0) {

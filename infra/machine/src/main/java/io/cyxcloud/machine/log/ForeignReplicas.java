@@ -116,7 +116,7 @@ public final class ForeignReplicas {
         return directory
                 + " is a replica of an earlier history of the log, and is not used. If writes after"
                 + " the recovery point are missing, run 'cyxcloud salvage' within"
-                + " metadata.unplacedRetention. An unfinished recovery needs it. Purges do not"
+                + " 8 days. An unfinished recovery needs it. Purges do not"
                 + " reach it, so delete it once the server runs and you have checked your data";
     }
 }

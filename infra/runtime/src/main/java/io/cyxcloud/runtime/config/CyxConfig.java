@@ -85,6 +85,7 @@ public record CyxConfig(
             @Doc(
                             "size above which heartbeats, disk commands and membership commands each expire before their three days; applies when the topics are created")
                     @Default("2GiB")
+                    @Internal
                     ByteSize transientSize,
             @Doc("how long startup may go without progress before it fails") @Default("5m")
                     Duration waitMax,
@@ -210,7 +211,9 @@ public record CyxConfig(
                     ByteSize freeMin,
             @Doc("scrub period: every shard is read and verified once per period") @Default("7d")
                     Duration scrubPeriod,
-            @Doc("interval at which the shards on disk are reconciled with metadata") @Default("1d")
+            @Doc("interval at which the shards on disk are reconciled with metadata")
+                    @Default("1d")
+                    @Internal
                     Duration reconcileEvery) {
         public static final int PORT = 7101;
     }
@@ -257,6 +260,7 @@ public record CyxConfig(
                             "time after which shards with no placement record in the log are"
                                     + " deleted; must exceed every gateway's ingest.lease")
                     @Default("8d")
+                    @Internal
                     Duration unplacedRetention,
             @Doc(
                             "length of a day in bucket lifecycle rules that are set from now on;"
@@ -314,6 +318,7 @@ public record CyxConfig(
                     int rebalanceSkewPercent,
             @Doc("how long all disks must have been unchanged and up before data is re-encoded")
                     @Default("1m")
+                    @Internal
                     Duration reencodeAfter,
             @Doc("maximum data per hour, without parity, that is re-encoded; 0: none")
                     @Default("100GB")
@@ -392,12 +397,14 @@ public record CyxConfig(
             @Doc("maximum buckets per user, unless the user's quota overrides it; 0: no limit")
                     @Default("10000")
                     @Range(min = 0, max = 1_000_000_000)
+                    @Internal
                     int bucketsPerUserMax,
             @Doc("write every request to cyx.access-log") @Default("true") boolean accessLog,
             @Doc(
                             "interval at which server access logs are delivered for buckets with"
                                     + " logging enabled; requires accessLog")
                     @Default("5m")
+                    @Internal
                     Duration bucketLogEvery,
             @Doc(
                             "OpenID Connect issuers whose tokens may assume roles, as"
@@ -488,6 +495,7 @@ public record CyxConfig(
                     ByteSize inlineSizeMax,
             @Doc("age at which inline objects are moved into packs and small packs are merged")
                     @Default("10s")
+                    @Internal
                     Duration packAfter,
             @Doc("how often the background packer looks for objects and packs to rewrite")
                     @Default("15s")

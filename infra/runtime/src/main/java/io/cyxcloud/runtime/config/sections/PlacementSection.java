@@ -20,7 +20,7 @@ public final class PlacementSection {
         long unplacedMs = config.metadata().unplacedRetention().toMillis();
         if (unplacedMs <= config.ingest().lease().toMillis()) {
             throw new OperatorException(
-                    "metadata.unplacedRetention: expected more than ingest.lease");
+                    "ingest.lease: expected at most 7d, and less than metadata.unplacedRetention");
         }
         try {
             return GarbageLimits.of(config.history().window().toMillis(), unplacedMs);
