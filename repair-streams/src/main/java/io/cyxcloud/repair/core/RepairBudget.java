@@ -29,10 +29,11 @@ public record RepairBudget(
      * About 50 repairs of 4 MiB chunks or 7 of 32 MiB, which keeps agents busy while outcomes are
      * in transit. Each agent bounds its own concurrency.
      */
-    public static final RepairBudget DEFAULT = of(64, 128L << 20);
+    public static final RepairBudget DEFAULT = of(64);
 
     private static final long BYTES_PER_REPAIR = 4L << 20;
     private static final int NODE_DIVISOR = 4;
+    private static final int LINK_DIVISOR = 2;
     private static final int EIGHTHS = 8;
 
     /**
@@ -61,15 +62,18 @@ public record RepairBudget(
         this(repairsMax, repairsPerNodeMax, bytesMax, bytesPerNodeMax, Long.MAX_VALUE);
     }
 
-    /** Returns a budget of 4 MiB per repair, of which one node may receive a quarter. */
-    public static RepairBudget of(int repairsMax, long bytesPerLinkMax) {
+    /**
+     * Returns a budget of 4 MiB per repair. One node may receive a quarter of it, and one
+     * datacenter half of it from others.
+     */
+    public static RepairBudget of(int repairsMax) {
         long bytesMax = repairsMax * BYTES_PER_REPAIR;
         return new RepairBudget(
                 repairsMax,
                 Math.ceilDiv(repairsMax, NODE_DIVISOR),
                 bytesMax,
                 bytesMax / NODE_DIVISOR,
-                bytesPerLinkMax);
+                bytesMax / LINK_DIVISOR);
     }
 
     /**

@@ -287,13 +287,11 @@ public record CyxConfig(
                     Duration grace,
             @Doc(
                             "maximum concurrent chunk repairs scheduled by this process, counting a large chunk"
-                                    + " once per 4MiB; a quarter of them may write to one disk")
+                                    + " once per 4MiB; a quarter of them may write to one disk, and half"
+                                    + " of their bytes may enter one datacenter from others")
                     @Default("64")
                     @Range(min = 1, max = 1024)
                     int inFlightMax,
-            @Doc("maximum bytes that in-flight repairs transfer into one datacenter from others")
-                    @Default("128MiB")
-                    ByteSize bytesInFlightPerLinkMax,
             @Doc(
                             "lowest percentage of the repair and rebalancing limits that the"
                                     + " throttle allows when gateway reads slow down; 100: never"
@@ -309,13 +307,6 @@ public record CyxConfig(
                                     + " and the others")
                     @Default("100GB")
                     ByteSize rebalanceLinkBytesPerHour,
-            @Doc(
-                            "rebalancing starts when a disk's utilization differs from the"
-                                    + " cluster's by this many percentage points, and stops at half of"
-                                    + " that")
-                    @Default("5")
-                    @Range(min = 1, max = 50)
-                    int rebalanceSkewPercent,
             @Doc("how long all disks must have been unchanged and up before data is re-encoded")
                     @Default("1m")
                     @Internal

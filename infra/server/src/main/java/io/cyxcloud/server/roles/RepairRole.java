@@ -33,10 +33,10 @@ final class RepairRole {
             return RepairConfig.of(
                     directory,
                     RepairLimits.of(config.grace().toMillis()),
-                    RepairBudget.of(config.inFlightMax(), config.bytesInFlightPerLinkMax().bytes()),
+                    RepairBudget.of(config.inFlightMax()),
                     ThrottleLimits.of(config.throttleFloorPercent() / 100.0),
                     BalanceLimits.of(
-                            config.rebalanceSkewPercent() / 100.0,
+                            BalanceLimits.DEFAULT.skewBegin(),
                             config.rebalanceBytesPerHour().bytes(),
                             config.rebalanceLinkBytesPerHour().bytes()),
                     new ReencodeLimits(
