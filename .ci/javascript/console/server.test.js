@@ -46,13 +46,14 @@ function startServer(options, disks, variables) {
 }
 
 before(async () => {
-  const oidc = {Issuer: provider.url, ClientId: 'console', ConsoleUrl: env.CYX_CONSOLE, Policies: 'staff=read-only'};
+  const oidc = {Issuer: provider.url, ClientId: 'console', Policies: 'staff=read-only'};
   startServer(
     [
       '--port',
       port,
       '--console-port',
       consolePort,
+      `--set=gateway.console=${env.CYX_CONSOLE}`,
       ...Object.entries(oidc).map(([key, value]) => `--set=console.oidc${key}=${value}`),
     ],
     ['d1', 'd2', 'd3', 'd4'],

@@ -53,10 +53,11 @@ public final class OidcRoutes implements ConsoleExtension, AutoCloseable {
     /**
      * Creates the routes, without contacting the provider.
      *
+     * @param consoleUrl the URL of the console in browsers
      * @throws OperatorException if the settings are incomplete
      */
-    public OidcRoutes(CyxConfig.Console config, SessionTokens tokens) {
-        this.consoleUrl = config.oidcConsoleUrl().replaceFirst("/+$", "");
+    public OidcRoutes(CyxConfig.Console config, String consoleUrl, SessionTokens tokens) {
+        this.consoleUrl = consoleUrl.replaceFirst("/+$", "");
         this.policiesByGroup = config.oidcPolicies();
         this.tokens = tokens;
         if (policiesByGroup.isEmpty()) {
@@ -70,7 +71,7 @@ public final class OidcRoutes implements ConsoleExtension, AutoCloseable {
                                     config.oidcIssuer(),
                                     config.oidcClientId(),
                                     file.isEmpty() ? "" : Files.readString(Path.of(file)).strip(),
-                                    consoleUrl + "/oidc/callback",
+                                    this.consoleUrl + "/oidc/callback",
                                     config.oidcScopes(),
                                     config.oidcGroupsClaim()));
         } catch (IOException e) {
@@ -78,7 +79,7 @@ public final class OidcRoutes implements ConsoleExtension, AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new OperatorException(
                     e.getMessage()
-                            + "; check console.oidcIssuer, oidcConsoleUrl, oidcClientId and oidcScopes",
+                            + "; check gateway.console, and console.oidcIssuer, oidcClientId and oidcScopes",
                     e);
         }
     }

@@ -75,7 +75,6 @@ class OidcRoutesTest {
                         provider.url(),
                         "console",
                         Files.writeString(directory.resolve("secret"), "secret\n").toString(),
-                        CONSOLE,
                         "openid",
                         "groups",
                         Map.of("staff", "read-only", "typo", "no-such-policy"));
@@ -99,7 +98,10 @@ class OidcRoutesTest {
                                 new AdminService(List.of(), new NoAudit()),
                                 List.of(
                                         parts.add(
-                                                new OidcRoutes(config, new SessionTokens(secrets))),
+                                                new OidcRoutes(
+                                                        config,
+                                                        CONSOLE,
+                                                        new SessionTokens(secrets))),
                                         whoAmI)));
     }
 

@@ -403,7 +403,7 @@ public record CyxConfig(
                     @Default("")
                     Map<String, String> tokenIssuers,
             @Doc(
-                            "where a browser that opens the endpoint's root is redirected: a URL, or a port on the same host; empty: nowhere, except that a server uses its console")
+                            "the console as browsers reach it, to which the endpoint's root redirects: a URL, which OpenID Connect requires, or a port on the same host; empty: none, except that a server uses its console")
                     @Default("")
                     String console,
             @Doc("file with the root access key and secret, mode 600") @Default("data/credentials")
@@ -428,10 +428,6 @@ public record CyxConfig(
             @Doc("client id of the console at the issuer") @Default("") String oidcClientId,
             @Doc("file with the client secret; empty: a public client") @Default("")
                     String oidcClientSecretFile,
-            @Doc(
-                            "URL of the console in browsers; register it with /oidc/callback as the redirect URI")
-                    @Default("")
-                    String oidcConsoleUrl,
             @Doc("scopes to request, separated by spaces") @Default("openid profile email")
                     String oidcScopes,
             @Doc("claim of the ID token that lists the user's groups") @Default("groups")

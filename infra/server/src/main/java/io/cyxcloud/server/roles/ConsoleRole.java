@@ -63,7 +63,11 @@ final class ConsoleRole {
             extensions.add(new RegistryRoutes());
             if (!config.console().oidcIssuer().isEmpty()) {
                 extensions.add(
-                        parts.add(new OidcRoutes(config.console(), new SessionTokens(secrets))));
+                        parts.add(
+                                new OidcRoutes(
+                                        config.console(),
+                                        config.gateway().console(),
+                                        new SessionTokens(secrets))));
             }
             parts.add(
                     ConsoleServer.start(
