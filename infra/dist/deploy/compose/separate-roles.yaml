@@ -272,8 +272,7 @@ services:
     profiles: [observe]
     environment:
       <<: *environment
-      CYXCLOUD_PROJECTION_JDBC_URL: jdbc:postgresql://database/cyxcloud
-      CYXCLOUD_PROJECTION_USER: postgres
+      CYXCLOUD_PROJECTION_JDBC_URL: jdbc:postgresql://database/cyxcloud?user=postgres
 
   database:
     image: postgres:18

@@ -69,7 +69,7 @@ class ProjectionBaselineIT {
     @Test
     void aNewAndALaggingProjectionReachTheCurrentState(@TempDir Path database) throws Exception {
         int port = TestPorts.next();
-        config = new ProjectionConfig(LocalPostgres.jdbcUrl(port), "", "", Duration.ofDays(3));
+        config = new ProjectionConfig(LocalPostgres.jdbcUrl(port), "", Duration.ofDays(3));
         store = new DirectoryBackupStore(directory.resolve("files"));
         try (LocalPostgres postgres = LocalPostgres.start(database, port);
                 TestBroker broker = TestBroker.start(directory.resolve("broker"));

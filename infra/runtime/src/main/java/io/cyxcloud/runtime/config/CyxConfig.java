@@ -438,12 +438,9 @@ public record CyxConfig(
     /** Settings of the PostgreSQL projection. */
     public record Projection(
             @Doc(
-                            "database URL, as jdbc:postgresql://HOST:PORT/NAME; a server runs the projection if it is set")
+                            "database URL, as jdbc:postgresql://HOST:PORT/NAME?user=USER; a server runs the projection if it is set")
                     @Default("")
                     String jdbcUrl,
-            @Doc("database user; empty: the user in the URL, or the operating system user")
-                    @Default("")
-                    String user,
             @Doc(
                             "file with the database password, mode 600; empty: no password, or the"
                                     + " one in the URL")

@@ -44,7 +44,6 @@ public final class ProjectionRole {
                         "projection.passwordFile cannot be read: " + e.getMessage(), e);
             }
         }
-        return new ProjectionConfig(
-                config.jdbcUrl(), config.user(), password, config.accessLogRetention());
+        return new ProjectionConfig(config.jdbcUrl(), password, config.accessLogRetention());
     }
 }

@@ -53,9 +53,6 @@ final class ProjectionDatabase {
         properties.setProperty("connectTimeout", "10"); // seconds
         properties.setProperty("socketTimeout", "120"); // seconds
         properties.setProperty("tcpKeepAlive", "true");
-        if (!config.user().isEmpty()) {
-            properties.setProperty("user", config.user());
-        }
         if (!config.password().isEmpty()) {
             properties.setProperty("password", config.password());
         }
@@ -78,7 +75,7 @@ final class ProjectionDatabase {
             Flyway.configure()
                     .dataSource(
                             config.jdbcUrl(),
-                            config.user().isEmpty() ? null : config.user(),
+                            null,
                             config.password().isEmpty() ? null : config.password())
                     .locations(MIGRATIONS)
                     .table(MIGRATION_TABLE)

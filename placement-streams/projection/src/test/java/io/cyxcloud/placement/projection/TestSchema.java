@@ -33,10 +33,10 @@ final class TestSchema implements AutoCloseable {
     TestSchema(String url) throws SQLException {
         String schema = "s" + count++;
         this.config =
-                new ProjectionConfig(url + "&currentSchema=" + schema, "", "", Duration.ofDays(3));
+                new ProjectionConfig(url + "&currentSchema=" + schema, "", Duration.ofDays(3));
         try (Connection any =
                         ProjectionDatabase.connect(
-                                new ProjectionConfig(url, "", "", Duration.ofDays(3)));
+                                new ProjectionConfig(url, "", Duration.ofDays(3)));
                 Statement statement = any.createStatement()) {
             statement.execute("create schema " + schema);
             any.commit();
