@@ -34,6 +34,12 @@ class ConfigLoaderTest {
         assertThat(keys.stream().map(ConfigKey::environmentVariable)).doesNotHaveDuplicates();
     }
 
+    /** To add a key, derive another one, or make one that only tests set {@link Internal}. */
+    @Test
+    void hasAtMostAHundredPublicKeys() {
+        assertThat(ConfigKey.publicOf(CyxConfig.class)).hasSizeLessThanOrEqualTo(100);
+    }
+
     @Test
     void internalKeyLoadsButIsNotListed() {
         assertThat(ConfigKey.publicOf(CyxConfig.class))
