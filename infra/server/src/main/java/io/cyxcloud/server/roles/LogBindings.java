@@ -10,15 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The fold of one log's {@link BindingEvent}s, and its comparison with data directories. A
  * directory records its log and its former logs in the names of empty files. Not thread-safe.
  */
 final class LogBindings {
-    private static final Logger LOG = LoggerFactory.getLogger(LogBindings.class);
     private static final String MARKER_PREFIX = "log-id-";
     private static final String FORMER = "former-";
 
@@ -48,15 +45,8 @@ final class LogBindings {
      */
     void bind(List<Path> directories) throws IOException {
         List<Path> others = new ArrayList<>();
-        List<IOException> failures = new ArrayList<>();
-        for (Path directory : directories) {
-            try {
-                others.addAll(markers(directory));
-            } catch (IOException e) {
-                failures.add(e);
-            }
-        }
-        requireOneWorking(directories, failures);
+        WorkingDirectories.forEach(
+                directories, "read the log's id in", one -> others.addAll(markers(one)));
         others.removeIf(marker -> marker.endsWith(MARKER_PREFIX + logId));
         boolean isSuperseded =
                 directories.stream()
@@ -70,23 +60,7 @@ final class LogBindings {
                             .formatted(directories, boundId, logId, LogGuard.ADVICE));
         }
 
-        failures.clear();
-        for (Path directory : directories) {
-            try {
-                mark(directory);
-            } catch (IOException e) {
-                LOG.warn("cannot record the log's id in {}: {}", directory, e.toString());
-                failures.add(e);
-            }
-        }
-        requireOneWorking(directories, failures);
-    }
-
-    private static void requireOneWorking(List<Path> directories, List<IOException> failures)
-            throws IOException {
-        if (failures.size() == directories.size()) {
-            throw failures.getFirst();
-        }
+        WorkingDirectories.forEach(directories, "record the log's id in", this::mark);
     }
 
     private void mark(Path directory) throws IOException {

@@ -29,6 +29,8 @@ import io.cyxcloud.shardstore.reconcile.Reconciliation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -55,7 +57,7 @@ public final class NodeRole {
                     "disk.id: names such as m1 and m1-d1 are reserved for servers");
         }
         List<Path> directories = config.diskDirs();
-        requireFormat(directories);
+        WorkingDirectories.forEach(directories, "check the format of", DataFormat.DISK::require);
         CloseableStack parts = new CloseableStack();
         try {
             parts.add(LogGuard.admit(context, directories));
@@ -128,19 +130,6 @@ public final class NodeRole {
         }
     }
 
-    private static void requireFormat(List<Path> directories) throws IOException {
-        for (Path directory : directories) {
-            try {
-                DataFormat.DISK.require(directory);
-            } catch (IOException e) {
-                if (directories.size() == 1) {
-                    throw e;
-                }
-                // The node reports this disk and continues with the others.
-            }
-        }
-    }
-
     private static List<NodeEndpoint> relays(CyxConfig.Disk node) {
         try {
             return node.relays().stream().map(NodeEndpoint::parse).toList();
@@ -187,18 +176,14 @@ public final class NodeRole {
         if (node.capacity().bytes() > 0) {
             return Math.ceilDiv(node.capacity().bytes(), directories.size());
         }
-        long largest = 1;
-        for (Path directory : directories) {
-            try {
-                Path created = DurableFiles.createDirectories(directory.toAbsolutePath());
-                largest = Math.max(largest, Files.getFileStore(created).getTotalSpace());
-            } catch (IOException e) {
-                if (directories.size() == 1) {
-                    throw e;
-                }
-                // The node reports this disk and continues with the others.
-            }
-        }
-        return largest;
+        List<Long> sizes = new ArrayList<>();
+        WorkingDirectories.forEach(
+                directories,
+                "read the capacity of",
+                directory -> {
+                    Path created = DurableFiles.createDirectories(directory.toAbsolutePath());
+                    sizes.add(Files.getFileStore(created).getTotalSpace());
+                });
+        return Math.max(1, Collections.max(sizes));
     }
 }
