@@ -203,7 +203,9 @@ public final class LogRecovery {
     }
 
     /**
-     * Writes the log to new, empty brokers. Fails as {@link LogRestore#run} does.
+     * Writes the log to new, empty brokers. Fails as {@link LogRestore#run} does. It reads the
+     * replicas again, because their replayed journals can add records that {@link #preview} did not
+     * see, and because the records need not fit in memory.
      *
      * @param setAside the directories that the replicas have now
      */
