@@ -9,7 +9,6 @@
 
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>cli</artifactId></dependency>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>perf</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></dependency>
     <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId></dependency>

@@ -166,7 +166,7 @@ public final class BenchCluster implements AutoCloseable {
 
     /** Pulls a disk of the first server, and waits until its node is marked as failed. */
     public void pullDisk(int disk) throws IOException, InterruptedException {
-        var _ = BenchServer.pullDisk(BenchServer.disk(directory, disk));
+        BenchServer.pullDisk(BenchServer.disk(directory, disk));
         await(() -> hasFailed(node(disk)));
     }
 

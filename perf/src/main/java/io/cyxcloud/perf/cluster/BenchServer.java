@@ -92,12 +92,11 @@ public record BenchServer(URI endpoint, AwsCredentials credentials, ServerProces
         return MachineOptions.disksIn(directory, number).getLast().toAbsolutePath();
     }
 
-    /** Takes a disk from a running server, and returns its new path. */
-    public static Path pullDisk(Path disk) throws IOException {
-        Path away = Files.move(disk, disk.resolveSibling("pulled-" + disk.getFileName()));
+    /** Takes a disk from a running server. */
+    static void pullDisk(Path disk) throws IOException {
+        Files.move(disk, disk.resolveSibling("pulled-" + disk.getFileName()));
         // The server would format a new disk at a path that stays missing.
         Files.createFile(disk);
-        return away;
     }
 
     /** Deletes the state stores of a stopped server, and throws if its last disk has none. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.cli.status.StatusCommand;
 import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.machine.disk.Disk;
-import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.pki.SecretsDirectory;
@@ -148,12 +147,14 @@ public final class MachineCluster extends TestCluster {
 
     /** Takes the named disk away until the result is closed, and returns at once. */
     public AutoCloseable pull(String name) throws IOException {
-        Disk disk = disks().get(nodeNames().indexOf(name));
-        Path away = BenchServer.pullDisk(disk.root());
+        Path root = disks().get(nodeNames().indexOf(name)).root();
+        Path away = Files.move(root, root.resolveSibling("pulled-" + root.getFileName()));
+        // The server would format a new disk at a path that stays missing.
+        Files.createFile(root);
         return () ->
                 Files.move(
                         Files.createSymbolicLink(directory().resolve("link"), away),
-                        disk.root(),
+                        root,
                         StandardCopyOption.ATOMIC_MOVE);
     }
 
