@@ -11,6 +11,7 @@ import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.selection.core.StoredSchemes;
 import java.util.Comparator;
+import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -41,6 +42,7 @@ public final class StatusReport {
         if (redundancy != null) {
             redundancy(out, redundancy);
         }
+        scrub(out, status.nodes());
         reencoding(out, status.storedSchemes());
         capacity(out, status);
         if (status.stored() != null) {
@@ -162,6 +164,22 @@ public final class StatusReport {
                     "and "
                             + (unhealthy.size() - NODES_SHOWN_MAX)
                             + " more that are not healthy; status --json lists all disks");
+        }
+    }
+
+    /** Omits the disks that are down, or are checking their shards after a start or damage. */
+    private static void scrub(StringBuilder out, List<NodeStatus> nodes) {
+        IntSummaryStatistics percent =
+                nodes.stream()
+                        .flatMapToInt(node -> node.scrubPermille().stream())
+                        .map(permille -> permille / 10)
+                        .summaryStatistics();
+        if (percent.getCount() > 0) {
+            String range =
+                    percent.getMin() == percent.getMax()
+                            ? percent.getMin() + "%"
+                            : percent.getMin() + "% to " + percent.getMax() + "%";
+            line(out, "scrub", range + " of each disk verified in the current pass");
         }
     }
 

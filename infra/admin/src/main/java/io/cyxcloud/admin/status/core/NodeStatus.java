@@ -2,6 +2,7 @@ package io.cyxcloud.admin.status.core;
 
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.NodeInfo;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,13 @@ public record NodeStatus(
     public boolean isUnchecked() {
         return info.health().isResponsive()
                 && (heartbeat == null || heartbeat.scrubPermille() == Heartbeat.UNCHECKED);
+    }
+
+    /** Returns the progress of the current scrub pass, 0 to 1,000; empty if it is unknown. */
+    public OptionalInt scrubPermille() {
+        return heartbeat == null || !info.health().isResponsive() || heartbeat.scrubPermille() < 0
+                ? OptionalInt.empty()
+                : OptionalInt.of(heartbeat.scrubPermille());
     }
 
     /** Returns the problem that the node reports, or an empty string. */

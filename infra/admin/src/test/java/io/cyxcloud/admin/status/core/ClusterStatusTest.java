@@ -89,8 +89,19 @@ class ClusterStatusTest {
         for (ClusterStatus status : List.of(silent, fourDisks())) {
             assertThat(StatusReport.text(status))
                     .startsWith("DEGRADED: 4 disks have not confirmed their shards yet: m1-d1")
-                    .contains("What may fail is unknown", "Do not pull");
+                    .contains("What may fail is unknown", "Do not pull")
+                    .doesNotContain("scrub");
         }
+    }
+
+    @Test
+    void showsTheScrubProgressOfRespondingDisks() {
+        var permille = List.of(429, 1_000, Heartbeat.SUSPECT, 0).iterator();
+        heartbeats = sent -> RecordCopy.with(sent, "scrubPermille", permille.next());
+        assertThat(StatusReport.text(status("aaaA", 2, 2, 4)))
+                .containsPattern("scrub +42% to 100% of each disk verified in the current pass");
+        heartbeats = sent -> RecordCopy.with(sent, "scrubPermille", 0);
+        assertThat(StatusReport.text(fourDisks())).containsPattern("scrub +0% of each disk");
     }
 
     @Test
