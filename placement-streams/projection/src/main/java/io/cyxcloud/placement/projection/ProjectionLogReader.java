@@ -54,8 +54,8 @@ final class ProjectionLogReader implements AutoCloseable {
     private Map<TopicPartition, Long> initialEndOffsets = Map.of();
 
     ProjectionLogReader(KafkaAccess kafka) {
-        this.kafka = kafka;
-        this.reader =
+        this(
+                kafka,
                 LogReader.history(
                         kafka,
                         "the projection",
@@ -63,8 +63,14 @@ final class ProjectionLogReader implements AutoCloseable {
                                 "max.poll.records",
                                 BATCH_RECORDS_MAX,
                                 "fetch.max.bytes",
-                                FETCH_BYTES_MAX));
+                                FETCH_BYTES_MAX)));
         reader.requireComplete(ProjectionLogReader::mustBeComplete);
+    }
+
+    /** Takes ownership of the reader. */
+    ProjectionLogReader(KafkaAccess kafka, LogReader reader) {
+        this.kafka = kafka;
+        this.reader = reader;
         this.recordFolder =
                 new ProjectionBatch.RecordFolder(topic -> reader.partitions(topic.name()).size());
     }
