@@ -85,6 +85,7 @@ public record CyxConfig(
             @Doc(
                             "size above which heartbeats, disk commands and membership commands each expire before their three days; applies when the topics are created")
                     @Default("2GiB")
+                    @Internal
                     ByteSize transientSize,
             @Doc("how long startup may go without progress before it fails") @Default("5m")
                     Duration waitMax,
@@ -210,7 +211,9 @@ public record CyxConfig(
                     ByteSize freeMin,
             @Doc("scrub period: every shard is read and verified once per period") @Default("7d")
                     Duration scrubPeriod,
-            @Doc("interval at which the shards on disk are reconciled with metadata") @Default("1d")
+            @Doc("interval at which the shards on disk are reconciled with metadata")
+                    @Default("1d")
+                    @Internal
                     Duration reconcileEvery) {
         public static final int PORT = 7101;
     }
@@ -257,6 +260,7 @@ public record CyxConfig(
                             "time after which shards with no placement record in the log are"
                                     + " deleted; must exceed every gateway's ingest.lease")
                     @Default("8d")
+                    @Internal
                     Duration unplacedRetention,
             @Doc(
                             "length of a day in bucket lifecycle rules that are set from now on;"
@@ -283,13 +287,11 @@ public record CyxConfig(
                     Duration grace,
             @Doc(
                             "maximum concurrent chunk repairs scheduled by this process, counting a large chunk"
-                                    + " once per 4MiB; a quarter of them may write to one disk")
+                                    + " once per 4MiB; a quarter of them may write to one disk, and half"
+                                    + " of their bytes may enter one datacenter from others")
                     @Default("64")
                     @Range(min = 1, max = 1024)
                     int inFlightMax,
-            @Doc("maximum bytes that in-flight repairs transfer into one datacenter from others")
-                    @Default("128MiB")
-                    ByteSize bytesInFlightPerLinkMax,
             @Doc(
                             "lowest percentage of the repair and rebalancing limits that the"
                                     + " throttle allows when gateway reads slow down; 100: never"
@@ -305,15 +307,9 @@ public record CyxConfig(
                                     + " and the others")
                     @Default("100GB")
                     ByteSize rebalanceLinkBytesPerHour,
-            @Doc(
-                            "rebalancing starts when a disk's utilization differs from the"
-                                    + " cluster's by this many percentage points, and stops at half of"
-                                    + " that")
-                    @Default("5")
-                    @Range(min = 1, max = 50)
-                    int rebalanceSkewPercent,
             @Doc("how long all disks must have been unchanged and up before data is re-encoded")
                     @Default("1m")
+                    @Internal
                     Duration reencodeAfter,
             @Doc("maximum data per hour, without parity, that is re-encoded; 0: none")
                     @Default("100GB")
@@ -392,12 +388,14 @@ public record CyxConfig(
             @Doc("maximum buckets per user, unless the user's quota overrides it; 0: no limit")
                     @Default("10000")
                     @Range(min = 0, max = 1_000_000_000)
+                    @Internal
                     int bucketsPerUserMax,
             @Doc("write every request to cyx.access-log") @Default("true") boolean accessLog,
             @Doc(
                             "interval at which server access logs are delivered for buckets with"
                                     + " logging enabled; requires accessLog")
                     @Default("5m")
+                    @Internal
                     Duration bucketLogEvery,
             @Doc(
                             "OpenID Connect issuers whose tokens may assume roles, as"
@@ -405,7 +403,7 @@ public record CyxConfig(
                     @Default("")
                     Map<String, String> tokenIssuers,
             @Doc(
-                            "where a browser that opens the endpoint's root is redirected: a URL, or a port on the same host; empty: nowhere, except that a server uses its console")
+                            "the console as browsers reach it, to which the endpoint's root redirects: a URL, which OpenID Connect requires, or a port on the same host; empty: none, except that a server uses its console")
                     @Default("")
                     String console,
             @Doc("file with the root access key and secret, mode 600") @Default("data/credentials")
@@ -430,10 +428,6 @@ public record CyxConfig(
             @Doc("client id of the console at the issuer") @Default("") String oidcClientId,
             @Doc("file with the client secret; empty: a public client") @Default("")
                     String oidcClientSecretFile,
-            @Doc(
-                            "URL of the console in browsers; register it with /oidc/callback as the redirect URI")
-                    @Default("")
-                    String oidcConsoleUrl,
             @Doc("scopes to request, separated by spaces") @Default("openid profile email")
                     String oidcScopes,
             @Doc("claim of the ID token that lists the user's groups") @Default("groups")
@@ -444,12 +438,9 @@ public record CyxConfig(
     /** Settings of the PostgreSQL projection. */
     public record Projection(
             @Doc(
-                            "database URL, as jdbc:postgresql://HOST:PORT/NAME; a server runs the projection if it is set")
+                            "database URL, as jdbc:postgresql://HOST:PORT/NAME?user=USER; a server runs the projection if it is set")
                     @Default("")
                     String jdbcUrl,
-            @Doc("database user; empty: the user in the URL, or the operating system user")
-                    @Default("")
-                    String user,
             @Doc(
                             "file with the database password, mode 600; empty: no password, or the"
                                     + " one in the URL")
@@ -488,6 +479,7 @@ public record CyxConfig(
                     ByteSize inlineSizeMax,
             @Doc("age at which inline objects are moved into packs and small packs are merged")
                     @Default("10s")
+                    @Internal
                     Duration packAfter,
             @Doc("how often the background packer looks for objects and packs to rewrite")
                     @Default("15s")
