@@ -4,6 +4,7 @@ import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 import io.cyxcloud.repair.core.pace.ReadLatencyThrottler;
@@ -11,7 +12,6 @@ import io.cyxcloud.repair.core.pace.ThrottleLimits;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,17 +37,15 @@ final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable 
 
     private final KafkaAccess kafka;
     private final ReadLatencyThrottler foreground;
-    private final Thread thread;
+    private final BackgroundThread thread = new BackgroundThread("repair-pace");
     private volatile BackgroundThrottle throttle = BackgroundThrottle.FULL;
-    private volatile boolean closed;
-    private @Nullable EventFeed feed;
     private double loggedFraction = 1;
     private long nextUpdateMs;
 
     ThrottleFeed(KafkaAccess kafka, ThrottleLimits limits) {
         this.kafka = kafka;
         this.foreground = new ReadLatencyThrottler(limits);
-        this.thread = Thread.ofPlatform().daemon().name("repair-pace").start(this::run);
+        thread.start(this::run);
     }
 
     @Override
@@ -55,31 +53,20 @@ final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable 
         return throttle;
     }
 
-    private void run() {
+    private void run() throws InterruptedException {
         long sinceMs = System.currentTimeMillis() - WARM_UP.toMillis();
-        try {
-            while (!closed) {
-                try {
-                    EventFeed opened = open(sinceMs);
-                    if (opened != null) {
-                        opened.run(this::onEntry);
-                    }
-                } catch (RuntimeException e) {
-                    LOG.warn(
-                            "cannot read heartbeats; keeping the current repair throttle: {}",
-                            e.toString());
-                    sinceMs = System.currentTimeMillis();
-                    Thread.sleep(BACKOFF);
-                }
+        do {
+            try {
+                EventFeed feed = new EventFeed(kafka, Map.of(Topics.HEARTBEATS, sinceMs));
+                thread.wakeWith(feed::close);
+                feed.run(this::onEntry);
+            } catch (RuntimeException e) {
+                LOG.warn(
+                        "cannot read heartbeats; keeping the current repair throttle: {}",
+                        e.toString());
+                sinceMs = System.currentTimeMillis();
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private synchronized @Nullable EventFeed open(long sinceMs) {
-        feed = closed ? null : new EventFeed(kafka, Map.of(Topics.HEARTBEATS, sinceMs));
-        return feed;
+        } while (thread.pause(BACKOFF));
     }
 
     private void onEntry(EventFeed.Entry entry) {
@@ -115,18 +102,8 @@ final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable 
 
     @Override
     public void close() {
-        synchronized (this) {
-            closed = true;
-            if (feed != null) {
-                feed.close();
-            }
-        }
-        try {
-            if (!thread.join(CLOSE_MAX)) {
-                thread.interrupt();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!thread.stop(CLOSE_MAX)) {
+            thread.interrupt(Duration.ZERO);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.cyxcloud.events.log;
 
 import io.cyxcloud.events.integrity.IntegrityEvent;
 import io.cyxcloud.events.integrity.IntegrityState;
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.Topics;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -10,8 +11,7 @@ import java.util.function.Consumer;
 public final class IntegrityView implements AutoCloseable {
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
-    private final EventTail<IntegrityEvent> tail;
-    private final Thread thread;
+    private final BackgroundThread thread = new BackgroundThread("log-integrity");
     private volatile IntegrityState state;
 
     /**
@@ -21,18 +21,15 @@ public final class IntegrityView implements AutoCloseable {
      * @throws org.apache.kafka.common.KafkaException if no broker responds
      */
     public IntegrityView(KafkaAccess kafka, Consumer<IntegrityState> listener) {
-        tail = EventTail.following(kafka, Topics.LOG_INTEGRITY, EventTail.From.BEGINNING);
+        var tail = EventTail.following(kafka, Topics.LOG_INTEGRITY, EventTail.From.BEGINNING);
         try {
             state = drain(tail);
         } catch (RuntimeException e) {
             tail.closeIdle();
             throw e;
         }
-        thread =
-                Thread.ofPlatform()
-                        .daemon()
-                        .name("log-integrity")
-                        .start(() -> tail.run((_, _, event) -> apply(event, listener)));
+        thread.wakeWith(tail::close);
+        thread.start(() -> tail.run((_, _, event) -> apply(event, listener)));
     }
 
     /**
@@ -55,12 +52,7 @@ public final class IntegrityView implements AutoCloseable {
 
     @Override
     public void close() {
-        tail.close();
-        try {
-            thread.join(STOP_MAX);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        thread.stop(STOP_MAX);
     }
 
     private static IntegrityState drain(EventTail<IntegrityEvent> tail) {

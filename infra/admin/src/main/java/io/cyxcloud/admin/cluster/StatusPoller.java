@@ -9,6 +9,7 @@ import io.cyxcloud.admin.status.core.ClusterStatus;
 import io.cyxcloud.admin.status.core.NodeStatus;
 import io.cyxcloud.admin.status.core.RedundancySummary;
 import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.thread.BackgroundThread;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +35,7 @@ public final class StatusPoller implements AutoCloseable {
     private final ClusterStatusReader reader;
     private final ClusterMeters meters;
     private final SampleHistory history = new SampleHistory();
-    private final Thread thread;
+    private final BackgroundThread thread = new BackgroundThread("console-pulse");
     private final Semaphore demand = new Semaphore(0);
     private volatile long scrapedNs = System.nanoTime() - SCRAPED_FOR.toNanos();
     private volatile @Nullable ClusterStatus polled;
@@ -48,7 +49,7 @@ public final class StatusPoller implements AutoCloseable {
         this.reader = reader;
         this.meters = meters;
         meters.onScrape(this::onScrape);
-        this.thread = Thread.ofPlatform().daemon().name("console-pulse").start(this::run);
+        thread.start(this::run);
     }
 
     /** Returns the status within 3 s. Unless {@code fresh}, it may be that of a recent poll. */
@@ -88,27 +89,18 @@ public final class StatusPoller implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
-        try {
-            thread.join(STOP_TIMEOUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        thread.interrupt(STOP_TIMEOUT);
     }
 
-    private void run() {
-        try {
-            while (true) {
-                try {
-                    poll();
-                } catch (RuntimeException e) {
-                    LOG.warn("cannot poll the cluster status: {}", e.toString());
-                    meters.clear();
-                }
-                awaitNextPoll();
+    private void run() throws InterruptedException {
+        while (!thread.isStopping()) {
+            try {
+                poll();
+            } catch (RuntimeException e) {
+                LOG.warn("cannot poll the cluster status: {}", e.toString());
+                meters.clear();
             }
-        } catch (InterruptedException _) {
-            // closed
+            awaitNextPoll();
         }
     }
 

@@ -2,6 +2,7 @@ package io.cyxcloud.runtime.log;
 
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RecordCursor;
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import java.time.Duration;
@@ -9,9 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -40,27 +38,25 @@ public final class RetentionBackstop implements AutoCloseable {
      */
     private static final Duration SEGMENT_AGE_MAX = Duration.ofDays(8);
 
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("retention-backstop").factory());
+    private final BackgroundThread thread = new BackgroundThread("retention-backstop");
 
     /** Starts the hourly check. */
     public RetentionBackstop(KafkaAccess kafka) {
-        var _ = timer.scheduleWithFixedDelay(() -> tryRun(kafka), 1, 1, TimeUnit.HOURS);
+        thread.start(() -> runHourly(kafka));
     }
 
     @Override
     public void close() {
-        timer.shutdownNow();
+        thread.interrupt(Duration.ZERO);
     }
 
-    private static void tryRun(KafkaAccess kafka) {
-        try {
-            run(kafka, System.currentTimeMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException e) {
-            LOG.warn("could not check retention; retrying in an hour: {}", e.toString());
+    private void runHourly(KafkaAccess kafka) throws InterruptedException {
+        while (thread.pause(Duration.ofHours(1))) {
+            try {
+                run(kafka, System.currentTimeMillis());
+            } catch (RuntimeException e) {
+                LOG.warn("could not check retention; retrying in an hour: {}", e.toString());
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.cyxcloud.runtime.process;
 
 import com.sun.management.ThreadMXBean;
+import io.cyxcloud.events.thread.BackgroundThread;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
@@ -20,8 +21,7 @@ public final class IdleMemory implements AutoCloseable {
 
     static final int IDLE_INTERVALS_MIN = 2;
 
-    private final Thread thread =
-            Thread.ofPlatform().daemon().name("idle-memory").unstarted(this::run);
+    private final BackgroundThread thread = new BackgroundThread("idle-memory");
     private long busyBytes;
     private int idleIntervals;
 
@@ -29,7 +29,7 @@ public final class IdleMemory implements AutoCloseable {
 
     public static IdleMemory start() {
         IdleMemory memory = new IdleMemory();
-        memory.thread.start();
+        memory.thread.start(memory::run);
         return memory;
     }
 
@@ -47,24 +47,19 @@ public final class IdleMemory implements AutoCloseable {
         return true;
     }
 
-    private void run() {
+    private void run() throws InterruptedException {
         ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
-        try {
-            for (long before = 0; ; ) {
-                Thread.sleep(INTERVAL);
-                long total = threads.getTotalThreadAllocatedBytes();
-                if (isReleaseDue(total - before)) {
-                    System.gc();
-                }
-                before = total;
+        for (long before = 0; thread.pause(INTERVAL); ) {
+            long total = threads.getTotalThreadAllocatedBytes();
+            if (isReleaseDue(total - before)) {
+                System.gc();
             }
-        } catch (InterruptedException e) {
-            // closed
+            before = total;
         }
     }
 
     @Override
     public void close() {
-        thread.interrupt();
+        thread.stop(Duration.ZERO);
     }
 }

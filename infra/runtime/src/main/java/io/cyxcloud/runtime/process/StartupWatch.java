@@ -1,5 +1,6 @@
 package io.cyxcloud.runtime.process;
 
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -101,30 +102,20 @@ public final class StartupWatch {
      */
     public Reporting reportRecovery(String name) {
         long startNs = clockNs.getAsLong();
-        Thread reporter =
-                Thread.ofPlatform()
-                        .daemon()
-                        .name("startup-progress")
-                        .start(() -> reportUntilInterrupted(name, startNs));
-        return reporter::interrupt;
+        BackgroundThread reporter = new BackgroundThread("startup-progress");
+        reporter.start(() -> {
+            while (reporter.pause(REPORT_INTERVAL)) {
+                String work = ProcessProgress.describe(ProcessHandle.current());
+                report(name + " is starting, " + work, clockNs.getAsLong() - startNs);
+            }
+        });
+        return () -> reporter.stop(Duration.ZERO);
     }
 
     /** Ends {@link #reportRecovery}. */
     public interface Reporting extends AutoCloseable {
         @Override
         void close();
-    }
-
-    private void reportUntilInterrupted(String name, long startNs) {
-        try {
-            while (true) {
-                Thread.sleep(REPORT_INTERVAL);
-                String work = ProcessProgress.describe(ProcessHandle.current());
-                report(name + " is starting, " + work, clockNs.getAsLong() - startNs);
-            }
-        } catch (InterruptedException e) {
-            // the recovery has ended
-        }
     }
 
     private void report(String state, long elapsedNs) {

@@ -2,6 +2,7 @@ package io.cyxcloud.server.machine;
 
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.node.MembershipCommand;
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CommandId;
@@ -31,7 +32,7 @@ final class NodeRetirements implements AutoCloseable {
     private final EventLog log;
     private final Semaphore changes = new Semaphore(0);
     private final CloseableStack watch = new CloseableStack();
-    private final Thread thread;
+    private final BackgroundThread thread = new BackgroundThread("node-retirements");
 
     NodeRetirements(RosterStore roster, ClusterView cluster, EventLog log) {
         this.roster = roster;
@@ -39,24 +40,19 @@ final class NodeRetirements implements AutoCloseable {
         this.log = log;
         roster.listen(_ -> changes.release());
         watch.add(cluster.watch(_ -> changes.release()));
-        this.thread = Thread.ofVirtual().name("node-retirements").unstarted(this::run);
-        thread.start();
+        thread.startVirtual(this::run);
     }
 
-    private void run() {
-        try {
-            while (true) {
-                var _ = changes.drainPermits();
-                List<Retirement> pending = Retirement.pending(roster.current(), cluster.map());
-                pending.forEach(this::send);
-                if (pending.isEmpty()) {
-                    changes.acquire();
-                } else {
-                    var _ = changes.tryAcquire(RETRY.toMillis(), TimeUnit.MILLISECONDS);
-                }
+    private void run() throws InterruptedException {
+        while (!thread.isStopping()) {
+            var _ = changes.drainPermits();
+            List<Retirement> pending = Retirement.pending(roster.current(), cluster.map());
+            pending.forEach(this::send);
+            if (pending.isEmpty()) {
+                changes.acquire();
+            } else {
+                var _ = changes.tryAcquire(RETRY.toMillis(), TimeUnit.MILLISECONDS);
             }
-        } catch (InterruptedException e) {
-            // closed
         }
     }
 
@@ -79,7 +75,7 @@ final class NodeRetirements implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        thread.interrupt(Duration.ZERO);
         watch.close();
     }
 }

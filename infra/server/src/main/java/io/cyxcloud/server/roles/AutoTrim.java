@@ -2,11 +2,10 @@ package io.cyxcloud.server.roles;
 
 import io.cyxcloud.admin.status.NodeSpaceReader;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.client.HistoryTrim;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,28 +23,27 @@ final class AutoTrim implements AutoCloseable {
     private final CommandLog log;
     private final int percent;
     private final Duration keep;
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread;
+    private final BackgroundThread thread = new BackgroundThread("auto-trim");
 
     AutoTrim(KafkaAccess kafka, CommandLog log, int percent, Duration keep) {
         this.kafka = kafka;
         this.log = log;
         this.percent = percent;
         this.keep = keep;
-        this.thread = Thread.ofPlatform().daemon().name("auto-trim").start(this::run);
+        thread.start(this::run);
     }
 
-    private void run() {
+    private void run() throws InterruptedException {
         do {
             try (NodeSpaceReader space = new NodeSpaceReader(kafka)) {
                 follow(space);
             } catch (RuntimeException e) {
                 LOG.warn("automatic history trim failed, retrying: {}", e.toString());
             }
-        } while (awaitNextCheck());
+        } while (thread.pause(PERIOD));
     }
 
-    private void follow(NodeSpaceReader space) {
+    private void follow(NodeSpaceReader space) throws InterruptedException {
         boolean trimming = false;
         do {
             boolean before = trimming;
@@ -56,26 +54,11 @@ final class AutoTrim implements AutoCloseable {
             if (trimming) {
                 HistoryTrim.append(log, keep, "history.autoTrimPercent=" + percent);
             }
-        } while (awaitNextCheck());
-    }
-
-    /** Returns false once closed. */
-    private boolean awaitNextCheck() {
-        try {
-            return !closed.await(PERIOD.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+        } while (thread.pause(PERIOD));
     }
 
     @Override
     public void close() {
-        closed.countDown();
-        try {
-            var _ = thread.join(STOP_TIMEOUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        thread.stop(STOP_TIMEOUT);
     }
 }

@@ -1,6 +1,7 @@
 package io.cyxcloud.backup.checkpoint;
 
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
+import io.cyxcloud.events.thread.BackgroundThread;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,14 +24,13 @@ public final class CheckpointLoop implements AutoCloseable {
     private final List<ScheduledTask> tasks;
     private final Activity leading =
             new Activity("lead the log's backup", Duration.ZERO, Duration.ZERO, BACKOFF_MAX);
-    private final Thread thread;
+    private final BackgroundThread thread = new BackgroundThread("checkpoint-leader");
     private volatile @Nullable CheckpointLeader leader;
-    private volatile boolean closed;
 
     private CheckpointLoop(
             CheckpointContext context, BooleanSupplier isLeader, List<LeaderTask> tasks) {
         this.context = context;
-        this.isLeader = () -> !closed && isLeader.getAsBoolean();
+        this.isLeader = () -> !thread.isStopping() && isLeader.getAsBoolean();
         this.tasks =
                 tasks.stream()
                         .map(task ->
@@ -42,14 +42,13 @@ public final class CheckpointLoop implements AutoCloseable {
                                                 CHECK_INTERVAL,
                                                 BACKOFF_MAX)))
                         .toList();
-        this.thread = Thread.ofPlatform().daemon().name("checkpoint-leader").unstarted(this::run);
     }
 
     /** Starts the thread. */
     public static CheckpointLoop start(
             CheckpointContext context, BooleanSupplier isLeader, List<LeaderTask> tasks) {
         CheckpointLoop loop = new CheckpointLoop(context, isLeader, tasks);
-        loop.thread.start();
+        loop.thread.start(loop::run);
         return loop;
     }
 
@@ -61,20 +60,14 @@ public final class CheckpointLoop implements AutoCloseable {
     /** Abandons the work in progress, which the next leader repeats. */
     @Override
     public void close() {
-        closed = true;
-        thread.interrupt();
-        try {
-            if (!thread.join(STOP_MAX)) {
-                LOG.warn("The checkpoint leader did not stop within {}", STOP_MAX);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!thread.interrupt(STOP_MAX)) {
+            LOG.warn("The checkpoint leader did not stop within {}", STOP_MAX);
         }
     }
 
-    private void run() {
+    private void run() throws InterruptedException {
         try {
-            while (!closed) {
+            while (!thread.isStopping()) {
                 if (!isLeader.getAsBoolean()) {
                     endTerm();
                     Thread.sleep(CHECK_INTERVAL);
@@ -82,8 +75,6 @@ public final class CheckpointLoop implements AutoCloseable {
                     Thread.sleep(CHECK_INTERVAL);
                 }
             }
-        } catch (InterruptedException e) {
-            LOG.debug("The checkpoint leader is stopping");
         } finally {
             var _ = Thread.interrupted(); // Kafka's clients do not close on an interrupted thread.
             endTerm();

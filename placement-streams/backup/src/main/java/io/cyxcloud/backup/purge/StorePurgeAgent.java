@@ -9,6 +9,7 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.purge.PurgeEvent;
 import io.cyxcloud.events.purge.PurgeEvent.InstanceReported;
 import io.cyxcloud.events.purge.PurgeState;
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.Topics;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,11 +55,9 @@ public final class StorePurgeAgent implements AutoCloseable {
     private final Stores stores;
     private final Supplier<Optional<String>> staleCopy;
     private final Semaphore changed = new Semaphore(0);
-    private final Thread follower;
-    private final Thread worker;
+    private final BackgroundThread follower = new BackgroundThread("erasure-events");
+    private final BackgroundThread worker = new BackgroundThread("store-purge");
     private volatile @Nullable PurgeState state;
-    private volatile @Nullable EventTail<PurgeEvent> tail;
-    private volatile boolean closed;
 
     /**
      * Starts the agent, without waiting for a broker.
@@ -84,8 +82,8 @@ public final class StorePurgeAgent implements AutoCloseable {
         this.deadlineMs = deadline.toMillis();
         this.stores = stores;
         this.staleCopy = staleCopy;
-        this.follower = Thread.ofPlatform().daemon().name("erasure-events").start(this::follow);
-        this.worker = Thread.ofPlatform().daemon().name("store-purge").start(this::work);
+        follower.start(this::follow);
+        worker.start(this::work);
     }
 
     /**
@@ -108,18 +106,9 @@ public final class StorePurgeAgent implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        EventTail<PurgeEvent> current = tail;
-        if (current != null) {
-            current.close();
-        }
-        worker.interrupt();
-        try {
-            if (!worker.join(STOP_TIMEOUT) || !follower.join(STOP_TIMEOUT)) {
-                LOG.warn("the store purge agent did not stop within the shutdown timeout");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        boolean hasWorkerEnded = worker.interrupt(STOP_TIMEOUT);
+        if (!follower.stop(STOP_TIMEOUT) || !hasWorkerEnded) {
+            LOG.warn("the store purge agent did not stop within the shutdown timeout");
         }
     }
 
@@ -130,17 +119,16 @@ public final class StorePurgeAgent implements AutoCloseable {
         return Files.readString(file).strip();
     }
 
-    private void follow() {
-        while (!closed) {
+    private void follow() throws InterruptedException {
+        do {
             try {
                 followOnce();
             } catch (RuntimeException e) {
-                if (!closed) {
+                if (!follower.isStopping()) {
                     LOG.warn("cannot read {}; retrying: {}", Topics.ERASURES, e.toString());
-                    LockSupport.parkNanos(RETRY_AFTER.toNanos());
                 }
             }
-        }
+        } while (follower.pause(RETRY_AFTER));
     }
 
     private void followOnce() {
@@ -152,10 +140,7 @@ public final class StorePurgeAgent implements AutoCloseable {
             opened.closeIdle();
             throw e;
         }
-        tail = opened;
-        if (closed) {
-            opened.close();
-        }
+        follower.wakeWith(opened::close);
         publish(folded[0]);
         opened.run((at, _, event) -> {
             folded[0] = folded[0].apply(at.offset(), event);
@@ -168,38 +153,34 @@ public final class StorePurgeAgent implements AutoCloseable {
         changed.release();
     }
 
-    private void work() {
-        try {
-            long refreshNs = System.nanoTime();
-            InstanceReported sent = null;
-            while (!closed) {
-                long waitNs =
-                        sent != null && !sent.obstacle().isEmpty()
-                                ? RETRY_AFTER.toNanos()
-                                : refreshNs - System.nanoTime();
-                var _ = changed.tryAcquire(waitNs, TimeUnit.NANOSECONDS);
-                changed.drainPermits();
-                boolean isRefreshDue = System.nanoTime() - refreshNs >= 0;
-                PurgeState current = state;
-                if (current == null) {
-                    changed.acquire();
-                    continue;
-                }
-                try {
-                    sent = report(current, sent, isRefreshDue);
-                    refreshNs =
-                            isRefreshDue ? System.nanoTime() + REFRESH_EVERY.toNanos() : refreshNs;
-                } catch (IOException | RuntimeException e) {
-                    if (closed) {
-                        return;
-                    }
-                    LOG.warn("cannot purge the state stores; retrying: {}", e.toString());
-                    Thread.sleep(RETRY_AFTER);
-                    changed.release();
-                }
+    private void work() throws InterruptedException {
+        long refreshNs = System.nanoTime();
+        InstanceReported sent = null;
+        while (!worker.isStopping()) {
+            long waitNs =
+                    sent != null && !sent.obstacle().isEmpty()
+                            ? RETRY_AFTER.toNanos()
+                            : refreshNs - System.nanoTime();
+            var _ = changed.tryAcquire(waitNs, TimeUnit.NANOSECONDS);
+            changed.drainPermits();
+            boolean isRefreshDue = System.nanoTime() - refreshNs >= 0;
+            PurgeState current = state;
+            if (current == null) {
+                changed.acquire();
+                continue;
             }
-        } catch (InterruptedException e) {
-            LOG.debug("the store purge agent stopped");
+            try {
+                sent = report(current, sent, isRefreshDue);
+                refreshNs =
+                        isRefreshDue ? System.nanoTime() + REFRESH_EVERY.toNanos() : refreshNs;
+            } catch (IOException | RuntimeException e) {
+                if (worker.isStopping()) {
+                    return;
+                }
+                LOG.warn("cannot purge the state stores; retrying: {}", e.toString());
+                Thread.sleep(RETRY_AFTER);
+                changed.release();
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.cyxcloud.placement.client;
 
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
@@ -20,21 +21,17 @@ import java.util.function.Consumer;
 public final class ClusterView implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-    private final EventTail<ClusterMap> tail;
-    private final Thread thread;
+    private final BackgroundThread thread = new BackgroundThread("cluster-view");
     private final List<Consumer<ClusterMap>> watchers = new ArrayList<>();
     private volatile ClusterMap map = ClusterMap.EMPTY;
     private volatile Placement placement = Placement.over(ClusterMap.EMPTY);
 
     /** Reads the existing maps, then starts tailing the topic. */
     public ClusterView(KafkaAccess kafka) {
-        this.tail = EventTail.following(kafka, Topics.CLUSTER_MAP, EventTail.From.BEGINNING);
+        var tail = EventTail.following(kafka, Topics.CLUSTER_MAP, EventTail.From.BEGINNING);
         tail.drain((_, _, read) -> accept(read));
-        this.thread =
-                Thread.ofPlatform()
-                        .daemon()
-                        .name("cluster-view")
-                        .start(() -> tail.run((_, _, read) -> accept(read)));
+        thread.wakeWith(tail::close);
+        thread.start(() -> tail.run((_, _, read) -> accept(read)));
     }
 
     public ClusterMap map() {
@@ -66,12 +63,7 @@ public final class ClusterView implements AutoCloseable {
 
     @Override
     public void close() {
-        tail.close();
-        try {
-            thread.join(STOP_TIMEOUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        thread.stop(STOP_TIMEOUT);
     }
 
     private synchronized void accept(ClusterMap read) {

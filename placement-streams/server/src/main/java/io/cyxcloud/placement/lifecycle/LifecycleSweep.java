@@ -2,6 +2,7 @@ package io.cyxcloud.placement.lifecycle;
 
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.api.CommandLog;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -42,7 +42,7 @@ public final class LifecycleSweep implements AutoCloseable {
     private final CommandLog log;
     private final LongSupplier nowMs;
     private final Duration interval;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final BackgroundThread thread = new BackgroundThread("lifecycle");
 
     private LifecycleSweep(
             ServedPartitions served, CommandLog log, LongSupplier nowMs, Duration interval) {
@@ -61,7 +61,7 @@ public final class LifecycleSweep implements AutoCloseable {
     public static LifecycleSweep start(
             ServedPartitions served, CommandLog log, LongSupplier nowMs, Duration interval) {
         LifecycleSweep sweep = new LifecycleSweep(served, log, nowMs, interval);
-        Thread.ofPlatform().name("lifecycle").daemon().start(sweep::run);
+        sweep.thread.start(sweep::run);
         return sweep;
     }
 
@@ -70,21 +70,17 @@ public final class LifecycleSweep implements AutoCloseable {
      */
     @Override
     public void close() {
-        closed.countDown();
+        thread.stop(Duration.ZERO);
     }
 
-    private void run() {
-        try {
-            do {
-                for (int partition : served.applied(MetadataTable.OBJECTS).keySet()) {
-                    if (closed.getCount() > 0) {
-                        sweep(partition);
-                    }
+    private void run() throws InterruptedException {
+        do {
+            for (int partition : served.applied(MetadataTable.OBJECTS).keySet()) {
+                if (!thread.isStopping()) {
+                    sweep(partition);
                 }
-            } while (!closed.await(interval.toNanos(), TimeUnit.NANOSECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // not expected; the thread exits
-        }
+            }
+        } while (thread.pause(interval));
     }
 
     private void sweep(int partition) throws InterruptedException {
@@ -98,7 +94,7 @@ public final class LifecycleSweep implements AutoCloseable {
                 expire(view, step.due());
                 ended = step.finished();
                 long idleNs = (System.nanoTime() - beganNs) * IDLE_TO_WORK_RATIO;
-                if (closed.await(idleNs, TimeUnit.NANOSECONDS)) {
+                if (!thread.pause(Duration.ofNanos(idleNs))) {
                     return;
                 }
             }

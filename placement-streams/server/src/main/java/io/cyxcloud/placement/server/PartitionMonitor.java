@@ -1,9 +1,9 @@
 package io.cyxcloud.placement.server;
 
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.placement.clock.ClockMonitor;
 import io.cyxcloud.placement.runtime.NotServedException;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,26 +13,26 @@ final class PartitionMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMonitor.class);
 
     /** A read behind a transaction marker waits for two steps. */
-    private static final long STEP_MS = 200;
+    private static final Duration STEP = Duration.ofMillis(200);
 
     /** A check of the clocks reads a row from every object partition. */
     private static final int STEPS_PER_CLOCK_CHECK = 5;
 
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final BackgroundThread thread = new BackgroundThread("partition-monitor");
 
     /** Starts the thread, which closes {@code offsets} when it ends. */
     PartitionMonitor(EmptyOffsets offsets, ClockMonitor clocks) {
-        Thread.ofPlatform().daemon().name("partition-monitor").start(() -> run(offsets, clocks));
+        thread.start(() -> run(offsets, clocks));
     }
 
     @Override
     public void close() {
-        closed.countDown();
+        thread.stop(Duration.ZERO);
     }
 
-    private void run(EmptyOffsets offsets, ClockMonitor clocks) {
+    private void run(EmptyOffsets offsets, ClockMonitor clocks) throws InterruptedException {
         try (offsets) {
-            for (long step = 0; !closed.await(STEP_MS, TimeUnit.MILLISECONDS); step++) {
+            for (long step = 0; thread.pause(STEP); step++) {
                 attempt(offsets::step);
                 boolean isDue = step % STEPS_PER_CLOCK_CHECK == 0;
                 attempt(() -> {
@@ -41,8 +41,6 @@ final class PartitionMonitor implements AutoCloseable {
                     }
                 });
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 

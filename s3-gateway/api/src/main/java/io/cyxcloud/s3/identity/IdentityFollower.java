@@ -4,12 +4,10 @@ import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.s3.auth.core.AccessKeys;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,10 +23,8 @@ public final class IdentityFollower implements AutoCloseable {
 
     private final KafkaAccess kafka;
     private final UserCredentials credentials;
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread;
+    private final BackgroundThread thread = new BackgroundThread("identity-events");
     private final IntegrityView integrity;
-    private @Nullable EventTail<IdentityEvent> tail; // guarded by this
 
     /** Starts the follower thread. */
     public IdentityFollower(KafkaAccess kafka, UserCredentials credentials) {
@@ -42,7 +38,7 @@ public final class IdentityFollower implements AutoCloseable {
                                 restart();
                             }
                         });
-        this.thread = Thread.ofPlatform().daemon().name("identity-events").start(this::follow);
+        thread.start(this::follow);
     }
 
     public UserCredentials credentials() {
@@ -51,39 +47,30 @@ public final class IdentityFollower implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
-        restart();
+        thread.stop(STOP_MAX);
         integrity.close();
-        try {
-            thread.join(STOP_MAX);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Ends the current read. A reconciliation replaces the topic, so all of it is read again. */
-    private synchronized void restart() {
-        if (tail != null) {
-            tail.close();
-        }
+    private void restart() {
+        thread.wake();
     }
 
-    private void follow() {
-        while (!isClosed()) {
+    private void follow() throws InterruptedException {
+        do {
             try {
                 if (!integrity.state().reconciling()) { // the topic is being replaced
                     read();
                 }
             } catch (RuntimeException e) {
-                if (!isClosed()) {
+                if (!thread.isStopping()) {
                     LOG.error("cannot read users; only the root key is accepted: {}", e, e);
                 }
             } finally {
                 // keys may be disabled while nothing is reading the topic
                 credentials.setUsers(null);
             }
-            pause();
-        }
+        } while (thread.pause(RETRY_INTERVAL));
     }
 
     private void read() {
@@ -91,12 +78,7 @@ public final class IdentityFollower implements AutoCloseable {
                 EventTail.following(kafka, Topics.IDENTITY_EVENTS, EventTail.From.BEGINNING)
                         .requireComplete();
         try {
-            synchronized (this) {
-                tail = reading;
-                if (isClosed()) {
-                    return;
-                }
-            }
+            thread.wakeWith(reading::close);
             if (!reading.topicExists()) {
                 throw new IllegalStateException(
                         "there is no topic "
@@ -108,23 +90,7 @@ public final class IdentityFollower implements AutoCloseable {
             credentials.setUsers(users);
             reading.run((_, _, event) -> users.apply(event));
         } finally {
-            synchronized (this) {
-                tail = null;
-            }
             reading.closeIdle();
-        }
-    }
-
-    private boolean isClosed() {
-        return closed.getCount() == 0;
-    }
-
-    private void pause() {
-        try {
-            var _ = closed.await(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            closed.countDown();
         }
     }
 }

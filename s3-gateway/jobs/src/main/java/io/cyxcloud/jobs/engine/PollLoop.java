@@ -1,5 +1,6 @@
 package io.cyxcloud.jobs.engine;
 
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -12,8 +13,7 @@ public final class PollLoop implements AutoCloseable {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(3);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
-    private final Thread thread;
-    private volatile boolean closed;
+    private final BackgroundThread thread;
 
     /**
      * Starts the loop. The step returns the time until the next one, and must end on an interrupt.
@@ -24,18 +24,19 @@ public final class PollLoop implements AutoCloseable {
 
     /** Starts a loop that waits before its first step. */
     public PollLoop(String name, Duration firstDelay, Callable<Duration> step) {
-        this.thread = Thread.ofVirtual().name(name).start(() -> run(name, firstDelay, step));
+        this.thread = new BackgroundThread(name);
+        thread.startVirtual(() -> run(name, firstDelay, step));
     }
 
     private void run(String name, Duration firstDelay, Callable<Duration> step) {
-        for (Duration delay = firstDelay; !closed; ) {
+        for (Duration delay = firstDelay; !thread.isStopping(); ) {
             try {
                 Thread.sleep(delay);
                 delay = step.call();
             } catch (Exception | Error e) {
                 // Only close() ends the thread, because its death would go unnoticed.
                 delay = RETRY_AFTER;
-                if (!closed && !(e instanceof MetadataUnavailableException)) {
+                if (!thread.isStopping() && !(e instanceof MetadataUnavailableException)) {
                     LOG.warn("{} failed; retrying", name, e);
                 }
             }
@@ -44,12 +45,6 @@ public final class PollLoop implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        thread.interrupt();
-        try {
-            var _ = thread.join(STOP_TIMEOUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        thread.interrupt(STOP_TIMEOUT);
     }
 }

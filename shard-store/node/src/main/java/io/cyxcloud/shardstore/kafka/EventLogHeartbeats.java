@@ -3,15 +3,13 @@ package io.cyxcloud.shardstore.kafka;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.NodeId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,22 +19,18 @@ import org.slf4j.LoggerFactory;
  */
 public final class EventLogHeartbeats implements HeartbeatSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EventLogHeartbeats.class);
-    private static final long RETRY_BACKOFF_MS = 1_000;
+    private static final Duration RETRY_BACKOFF = Duration.ofSeconds(1);
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
     private final KafkaAccess kafka;
     private final Map<NodeId, Consumer<Heartbeat>> subscribers = new ConcurrentHashMap<>();
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private final Thread thread;
-    private @Nullable EventTail<Heartbeat> tail;
+    private final BackgroundThread thread = new BackgroundThread("heartbeats");
 
     /** Starts reading at the current end offset. The caller must close this instance. */
     public EventLogHeartbeats(KafkaAccess kafka) {
         this.kafka = kafka;
         EventTail<Heartbeat> first = open();
-        this.tail = first;
-        this.thread = Thread.ofPlatform().daemon().name("heartbeats").unstarted(() -> run(first));
-        thread.start();
+        thread.start(() -> run(first));
     }
 
     @Override
@@ -49,20 +43,23 @@ public final class EventLogHeartbeats implements HeartbeatSource, AutoCloseable 
         return EventTail.following(kafka, Topics.HEARTBEATS, EventTail.From.NOW);
     }
 
-    private void run(EventTail<Heartbeat> first) {
-        EventTail<Heartbeat> current = first;
-        while (true) {
+    private void run(EventTail<Heartbeat> first) throws InterruptedException {
+        follow(first);
+        while (thread.pause(RETRY_BACKOFF)) {
             try {
-                current.run((position, timestampMs, heartbeat) -> dispatch(heartbeat));
-                return; // The reader was closed.
+                follow(open());
             } catch (RuntimeException e) {
-                LOG.warn("failed to read heartbeats; retrying", e);
+                LOG.debug("heartbeats still cannot be read", e);
             }
-            @Nullable EventTail<Heartbeat> next = reopen();
-            if (next == null) {
-                return;
-            }
-            current = next;
+        }
+    }
+
+    private void follow(EventTail<Heartbeat> tail) {
+        thread.wakeWith(tail::close);
+        try {
+            tail.run((_, _, heartbeat) -> dispatch(heartbeat));
+        } catch (RuntimeException e) {
+            LOG.warn("failed to read heartbeats; retrying", e);
         }
     }
 
@@ -73,41 +70,8 @@ public final class EventLogHeartbeats implements HeartbeatSource, AutoCloseable 
         }
     }
 
-    private @Nullable EventTail<Heartbeat> reopen() {
-        while (true) {
-            try {
-                if (closing.await(RETRY_BACKOFF_MS, TimeUnit.MILLISECONDS)) {
-                    return null;
-                }
-                EventTail<Heartbeat> next = open();
-                synchronized (this) {
-                    if (closing.getCount() == 0) {
-                        next.closeIdle();
-                        return null;
-                    }
-                    tail = next;
-                }
-                return next;
-            } catch (InterruptedException e) {
-                return null;
-            } catch (RuntimeException e) {
-                LOG.debug("heartbeats still cannot be read", e);
-            }
-        }
-    }
-
     @Override
     public void close() {
-        synchronized (this) {
-            closing.countDown();
-            if (tail != null) {
-                tail.close();
-            }
-        }
-        try {
-            thread.join(STOP_MAX);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        thread.stop(STOP_MAX);
     }
 }

@@ -1,14 +1,13 @@
 package io.cyxcloud.shardstore.reconcile;
 
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.shardstore.engine.api.DiskThreads;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,8 +32,7 @@ public final class Reconciliation implements AutoCloseable {
     private final MetadataInventory known;
     private final ShardEventSink eventSink;
     private final ReconcileLimits limits;
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private final Thread thread;
+    private final BackgroundThread thread;
 
     /**
      * Starts the reconciliation thread.
@@ -54,7 +52,8 @@ public final class Reconciliation implements AutoCloseable {
         this.known = known;
         this.eventSink = eventSink;
         this.limits = limits;
-        this.thread = Thread.ofVirtual().name("reconciliation-" + self).start(this::run);
+        this.thread = new BackgroundThread("reconciliation-" + self);
+        thread.startVirtual(this::run);
     }
 
     private void run() {
@@ -125,7 +124,7 @@ public final class Reconciliation implements AutoCloseable {
 
     private void await(Duration pause) {
         try {
-            if (closing.await(pause.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!thread.pause(pause)) {
                 throw new ReconcileSleeper.StoppedException();
             }
         } catch (InterruptedException e) {
@@ -139,11 +138,6 @@ public final class Reconciliation implements AutoCloseable {
      */
     @Override
     public void close() {
-        closing.countDown();
-        try {
-            var _ = thread.join(CLOSE_MAX);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        thread.stop(CLOSE_MAX);
     }
 }
