@@ -7,7 +7,6 @@ import com.dynatrace.hash4j.hashing.HashValue128;
 import com.dynatrace.hash4j.hashing.Hashing;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -75,12 +74,8 @@ public final class RunningChecksum {
     }
 
     private static RunningChecksum ofDigest(String name) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance(name);
-            return new RunningChecksum(digest::update, digest::digest);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK provides these algorithms
-        }
+        MessageDigest digest = MessageDigests.of(name);
+        return new RunningChecksum(digest::update, digest::digest);
     }
 
     private static RunningChecksum ofXxHash(HashStream64 stream) {

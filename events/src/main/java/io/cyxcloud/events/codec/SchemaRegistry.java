@@ -1,5 +1,6 @@
 package io.cyxcloud.events.codec;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.codec.SchemaBundle.Version;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,8 +12,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -192,13 +191,9 @@ public final class SchemaRegistry implements SchemaSource {
     }
 
     private static String sha256(String text) {
-        try {
-            return HexFormat.of()
-                    .formatHex(
-                            MessageDigest.getInstance("SHA-256")
-                                    .digest(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        return HexFormat.of()
+                .formatHex(
+                        MessageDigests.sha256()
+                                .digest(text.getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -1,5 +1,6 @@
 package io.cyxcloud.events.topic;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.ShardEvent;
@@ -11,7 +12,6 @@ import io.cyxcloud.events.value.StreamId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -27,17 +27,13 @@ public final class RecordKeys {
      * of the bucket id is XORed into the first 8, which do not select the partition.
      */
     public static byte[] ofObject(BucketId bucket, String key) {
-        try {
-            MessageDigest sha = MessageDigest.getInstance("SHA-256");
-            sha.update(bytes(bucket.value()), 0, Long.BYTES);
-            ByteBuffer digest = ByteBuffer.wrap(sha.digest(key.getBytes(StandardCharsets.UTF_8)));
-            return bytes(
-                    new UUID(
-                            digest.getLong() ^ bucket.value().getLeastSignificantBits(),
-                            digest.getLong()));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        MessageDigest sha = MessageDigests.sha256();
+        sha.update(bytes(bucket.value()), 0, Long.BYTES);
+        ByteBuffer digest = ByteBuffer.wrap(sha.digest(key.getBytes(StandardCharsets.UTF_8)));
+        return bytes(
+                new UUID(
+                        digest.getLong() ^ bucket.value().getLeastSignificantBits(),
+                        digest.getLong()));
     }
 
     public static byte[] ofBucket(BucketId bucket) {

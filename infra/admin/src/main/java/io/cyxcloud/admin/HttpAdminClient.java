@@ -5,6 +5,7 @@ import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Documents;
 import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.EventStream;
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.s3.auth.core.RequestSigner;
@@ -165,7 +166,7 @@ public final class HttpAdminClient implements AdminClient {
                 RequestHead.of(
                         endpoint.method().name(), target, Headers.of(Map.of("host", host(uri))));
         signer.get()
-                .sign(head, Hashes.hex(Hashes.sha256().digest(body)), System.currentTimeMillis())
+                .sign(head, Hashes.hex(MessageDigests.sha256().digest(body)), System.currentTimeMillis())
                 .forEach(builder::header);
         return builder.build();
     }

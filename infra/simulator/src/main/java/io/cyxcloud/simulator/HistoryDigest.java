@@ -1,8 +1,8 @@
 package io.cyxcloud.simulator;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** A digest of all simulated events, in order. Not thread-safe. */
@@ -23,17 +23,9 @@ final class HistoryDigest {
         }
     }
 
-    private final MessageDigest digest;
+    private final MessageDigest digest = MessageDigests.sha256();
     private final ByteBuffer line = ByteBuffer.allocate(5 * Long.BYTES);
     private long count;
-
-    HistoryDigest() {
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is unavailable", e);
-        }
-    }
 
     void add(Kind kind, long atMs, long a, long b, long c) {
         count++;

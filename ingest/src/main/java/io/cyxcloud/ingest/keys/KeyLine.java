@@ -1,5 +1,6 @@
 package io.cyxcloud.ingest.keys;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.ingest.crypto.DataKey;
 import io.cyxcloud.ingest.crypto.SegmentCipher;
 import io.cyxcloud.ingest.error.IngestException;
@@ -144,13 +145,9 @@ final class KeyLine {
     }
 
     private static String idOf(byte[] key) {
-        try {
-            MessageDigest sha = MessageDigest.getInstance("SHA-256");
-            sha.update(ascii("cyx-kek-id"));
-            return "file-" + HEX.formatHex(sha.digest(key), 0, 8);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
+        MessageDigest sha = MessageDigests.sha256();
+        sha.update(ascii("cyx-kek-id"));
+        return "file-" + HEX.formatHex(sha.digest(key), 0, 8);
     }
 
     private static byte[] ascii(String text) {

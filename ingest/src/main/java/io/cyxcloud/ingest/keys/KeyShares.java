@@ -1,12 +1,11 @@
 package io.cyxcloud.ingest.keys;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.ingest.error.IngestException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -131,14 +130,8 @@ public final class KeyShares {
     }
 
     static String checksum(String line) {
-        try {
-            byte[] hash =
-                    MessageDigest.getInstance("SHA-256")
-                            .digest(line.getBytes(StandardCharsets.US_ASCII));
-            return HEX.formatHex(hash, 0, CHECK_BYTES);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
+        byte[] hash = MessageDigests.sha256().digest(line.getBytes(StandardCharsets.US_ASCII));
+        return HEX.formatHex(hash, 0, CHECK_BYTES);
     }
 
     private static IngestException keyError(String message) {

@@ -1,5 +1,6 @@
 package io.cyxcloud.ingest.warmup;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ReedSolomonFamily;
 import io.cyxcloud.ingest.crypto.DataKey;
@@ -11,7 +12,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 
@@ -101,12 +101,7 @@ final class Exercises {
     }
 
     private static Exercise digest(String algorithm) {
-        MessageDigest digest;
-        try {
-            digest = MessageDigest.getInstance(algorithm);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK provides these algorithms
-        }
+        MessageDigest digest = MessageDigests.of(algorithm);
         ByteBuffer message = ByteBuffer.allocateDirect(8 << 10);
         return new Exercise(
                 algorithm,

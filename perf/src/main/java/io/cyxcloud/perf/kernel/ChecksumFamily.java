@@ -1,10 +1,10 @@
 package io.cyxcloud.perf.kernel;
 
 import io.cyxcloud.events.checksum.Crc;
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.ingest.checksum.core.Crc64Nvme;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -104,15 +104,7 @@ final class ChecksumFamily implements KernelFamily {
 
     private static Workload digesting() {
         byte[] message = KernelInput.array(MESSAGE_BYTES);
-        MessageDigest md5 = md5();
+        MessageDigest md5 = MessageDigests.md5();
         return () -> md5.digest(message);
-    }
-
-    private static MessageDigest md5() {
-        try {
-            return MessageDigest.getInstance("MD5");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // Every JDK provides MD5.
-        }
     }
 }

@@ -1,8 +1,8 @@
 package io.cyxcloud.perf.s3;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -70,14 +70,10 @@ public final class Payload {
 
     /** Returns the SHA-256 of the entire body, in hex. */
     public String sha256(long objectIndex) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            for (ByteBuffer piece : body(objectIndex)) {
-                digest.update(piece);
-            }
-            return HexFormat.of().formatHex(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is unavailable", e);
+        MessageDigest digest = MessageDigests.sha256();
+        for (ByteBuffer piece : body(objectIndex)) {
+            digest.update(piece);
         }
+        return HexFormat.of().formatHex(digest.digest());
     }
 }

@@ -2,8 +2,8 @@ package io.cyxcloud.perf.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -45,11 +45,7 @@ final class RequestSigner {
 
     /** Hex SHA-256. */
     static String sha256(byte[] content) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(MessageDigests.sha256().digest(content));
     }
 
     /**

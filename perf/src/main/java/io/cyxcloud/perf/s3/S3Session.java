@@ -2,12 +2,11 @@ package io.cyxcloud.perf.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
@@ -254,11 +253,7 @@ final class S3Session implements Closeable {
     }
 
     private static String md5(byte[] content) {
-        try {
-            return Base64.getEncoder()
-                    .encodeToString(MessageDigest.getInstance("MD5").digest(content));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("MD5 is unavailable", e);
-        }
+        return Base64.getEncoder()
+                .encodeToString(MessageDigests.md5().digest(content));
     }
 }

@@ -5,6 +5,7 @@ import static io.cyxcloud.s3.LoopbackGateway.rejected;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.s3.protocol.core.Hashes;
@@ -79,7 +80,7 @@ class AnnotationIT {
         assertThat(put.objectVersionId()).isNull();
         assertThat(put.serverSideEncryptionAsString()).isEqualTo("AES256");
         assertThat(put.eTag())
-                .isEqualTo('"' + Hashes.hex(Hashes.md5().digest("first".getBytes(UTF_8))) + '"');
+                .isEqualTo('"' + Hashes.hex(MessageDigests.md5().digest("first".getBytes(UTF_8))) + '"');
         assertThat(text("k", "n")).isEqualTo("first");
         assertThat(head("k", "n").eTag()).isEqualTo(put.eTag());
         put("n", LARGEST);
@@ -290,7 +291,7 @@ class AnnotationIT {
                                 .sseCustomerKey(Base64.getEncoder().encodeToString(new byte[32]))
                                 .sseCustomerKeyMD5(
                                         Base64.getEncoder()
-                                                .encodeToString(Hashes.md5().digest(new byte[32])));
+                                                .encodeToString(MessageDigests.md5().digest(new byte[32])));
         rejected(400, "InvalidRequest", () -> copy(customerKey));
         copy(customerKey.andThen(b -> b.annotationDirective("EXCLUDE")));
         rejected(400, "InvalidRequest", () -> put("n", "x", b -> b.key("copy")));

@@ -4,6 +4,7 @@ import static io.cyxcloud.s3.LoopbackGateway.rejected;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.checksum.RunningChecksum;
 import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
 import io.cyxcloud.s3.protocol.core.Hashes;
@@ -310,7 +311,7 @@ class ChecksumIT {
     }
 
     private static String etag(String text) {
-        return element("ETag", Hashes.hex(Hashes.md5().digest(text.getBytes(UTF_8))));
+        return element("ETag", Hashes.hex(MessageDigests.md5().digest(text.getBytes(UTF_8))));
     }
 
     private static String element(String name, String text) {

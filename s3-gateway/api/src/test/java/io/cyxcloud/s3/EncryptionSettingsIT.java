@@ -4,7 +4,7 @@ import static io.cyxcloud.s3.LoopbackGateway.denied;
 import static io.cyxcloud.s3.LoopbackGateway.rejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.s3.protocol.core.Hashes;
+import io.cyxcloud.events.checksum.MessageDigests;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -36,7 +36,7 @@ class EncryptionSettingsIT {
                     SSE_C + "algorithm", "AES256",
                     SSE_C + "key", Base64.getEncoder().encodeToString(new byte[32]),
                     SSE_C + "key-md5",
-                            Base64.getEncoder().encodeToString(Hashes.md5().digest(new byte[32])));
+                            Base64.getEncoder().encodeToString(MessageDigests.md5().digest(new byte[32])));
 
     @TempDir private static Path directory;
     private static LoopbackGateway gateway;

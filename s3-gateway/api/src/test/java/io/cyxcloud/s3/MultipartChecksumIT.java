@@ -3,12 +3,12 @@ package io.cyxcloud.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.checksum.RunningChecksum;
 import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
-import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.io.IOException;
 import java.net.URI;
@@ -186,7 +186,7 @@ class MultipartChecksumIT {
                                         .checksumAlgorithm(ChecksumAlgorithm.SHA256))
                         .uploadId();
         List<CompletedPart> parts = new ArrayList<>();
-        MessageDigest composite = Hashes.sha256();
+        MessageDigest composite = MessageDigests.sha256();
         for (byte[] body : List.of(first, second)) {
             int number = parts.size() + 1;
             UploadPartResponse sent =
@@ -198,7 +198,7 @@ class MultipartChecksumIT {
                                             .partNumber(number)
                                             .checksumAlgorithm(ChecksumAlgorithm.SHA256),
                             RequestBody.fromBytes(body));
-            composite.update(Hashes.sha256().digest(body));
+            composite.update(MessageDigests.sha256().digest(body));
             parts.add(
                     CompletedPart.builder()
                             .partNumber(number)

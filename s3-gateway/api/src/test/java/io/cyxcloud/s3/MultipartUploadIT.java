@@ -3,6 +3,7 @@ package io.cyxcloud.s3;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -252,7 +253,7 @@ class MultipartUploadIT {
                                         .sseCustomerAlgorithm("AES256")
                                         .sseCustomerKey(base64.encodeToString(key))
                                         .sseCustomerKeyMD5(
-                                                base64.encodeToString(Hashes.md5().digest(key))))
+                                                base64.encodeToString(MessageDigests.md5().digest(key))))
                         .uploadId();
         assertThat(getPart(encrypted, 1).body()).contains("InvalidRequest", "customer-provided");
     }
@@ -364,6 +365,6 @@ class MultipartUploadIT {
     }
 
     private static String etag(String text) {
-        return '"' + Hashes.hex(Hashes.md5().digest(text.getBytes(UTF_8))) + '"';
+        return '"' + Hashes.hex(MessageDigests.md5().digest(text.getBytes(UTF_8))) + '"';
     }
 }

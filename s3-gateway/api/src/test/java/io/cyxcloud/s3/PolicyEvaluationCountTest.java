@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
 import io.cyxcloud.s3.protocol.core.Addressing;
-import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.RequestHead;
@@ -84,7 +84,7 @@ class PolicyEvaluationCountTest {
     @Test
     void eachKeyOfDeleteObjectsIsEvaluatedOnce() throws IOException {
         String body = "<Delete>" + "<Object><Key>k</Key></Object>".repeat(5) + "</Delete>";
-        String md5 = Base64.getEncoder().encodeToString(Hashes.md5().digest(body.getBytes(UTF_8)));
+        String md5 = Base64.getEncoder().encodeToString(MessageDigests.md5().digest(body.getBytes(UTF_8)));
         Map<String, String> headers = Map.of("host", "localhost", "content-md5", md5);
         assertThat(evaluations(gateway, "POST", "/open?delete", headers, body)).isEqualTo(5);
     }

@@ -3,6 +3,7 @@ package io.cyxcloud.s3;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.s3.auth.core.AmzDate;
@@ -217,7 +218,7 @@ class PostObjectIT {
         assertThat(response.body())
                 .contains("<PostResponse>", "<Bucket>forms</Bucket>", "<Key>user/día.txt</Key>");
         assertThat(response.headers().firstValue("ETag"))
-                .contains("\"" + Hashes.hex(Hashes.md5().digest("text".getBytes(UTF_8))) + "\"");
+                .contains("\"" + Hashes.hex(MessageDigests.md5().digest("text".getBytes(UTF_8))) + "\"");
         assertThat(stored("user/día.txt").asUtf8String()).isEqualTo("text");
         assertThat(stored("user/día.txt").response().contentType()).isEqualTo("text/plain");
         assertThat(s3.getObjectTagging(b -> b.bucket(BUCKET).key("user/día.txt")).tagSet())
@@ -273,7 +274,7 @@ class PostObjectIT {
                 .contains(
                         next
                                 + "&bucket=forms&key=a%20b&etag=%22"
-                                + Hashes.hex(Hashes.md5().digest("x".getBytes(UTF_8)))
+                                + Hashes.hex(MessageDigests.md5().digest("x".getBytes(UTF_8)))
                                 + "%22");
     }
 

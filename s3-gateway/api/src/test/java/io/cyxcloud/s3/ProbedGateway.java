@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.bucket.BucketCommand;
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.auth.core.AmzDate;
@@ -15,7 +16,6 @@ import io.cyxcloud.s3.auth.core.SigningScope;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
 import io.cyxcloud.s3.operations.core.S3Api;
 import io.cyxcloud.s3.protocol.core.Addressing;
-import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.RequestHead;
@@ -197,7 +197,7 @@ final class ProbedGateway {
         String target = request.target().replace(ValidRequests.UPLOAD, uploadId);
         if (request.fields().containsKey("?delete")
                 && !target.toLowerCase(Locale.ROOT).contains("content-md5")) {
-            byte[] md5 = Hashes.md5().digest(request.body().getBytes(UTF_8));
+            byte[] md5 = MessageDigests.md5().digest(request.body().getBytes(UTF_8));
             headers.putIfAbsent("content-md5", Base64.getEncoder().encodeToString(md5));
         }
         if (!request.body().startsWith("--b")) { // a form must not be signed

@@ -3,6 +3,7 @@ package io.cyxcloud.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
@@ -140,7 +141,7 @@ class S3GatewayIT {
                     s3.putObject(
                             b -> b.bucket(BUCKET).key("sizes/" + size),
                             RequestBody.fromBytes(body));
-            assertThat(put.eTag()).isEqualTo("\"" + Hashes.hex(Hashes.md5().digest(body)) + "\"");
+            assertThat(put.eTag()).isEqualTo("\"" + Hashes.hex(MessageDigests.md5().digest(body)) + "\"");
             assertThat(get("sizes/" + size)).as("%d bytes", size).isEqualTo(body);
         }
     }
@@ -516,7 +517,7 @@ class S3GatewayIT {
                                 .destinationBucket(BUCKET)
                                 .destinationKey("copy/to"));
         assertThat(copied.copyObjectResult().eTag())
-                .isEqualTo("\"" + Hashes.hex(Hashes.md5().digest(body)) + "\"");
+                .isEqualTo("\"" + Hashes.hex(MessageDigests.md5().digest(body)) + "\"");
         assertThat(get("copy/to")).isEqualTo(body);
         assertThat(s3.headObject(b -> b.bucket(BUCKET).key("copy/to")).metadata())
                 .containsEntry("a", "1");

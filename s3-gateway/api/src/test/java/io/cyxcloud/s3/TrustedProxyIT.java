@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.access.AccessRecord;
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.s3.http.Probes;
-import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.proxy.TrustedProxies;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -86,7 +86,7 @@ class TrustedProxyIT {
                                         .sseCustomerAlgorithm("AES256")
                                         .sseCustomerKey(base64.encodeToString(key))
                                         .sseCustomerKeyMD5(
-                                                base64.encodeToString(Hashes.md5().digest(key)))
+                                                base64.encodeToString(MessageDigests.md5().digest(key)))
                                         .overrideConfiguration(o ->
                                                 o.putHeader("X-Forwarded-For", "203.0.113.9")
                                                         .putHeader("X-Forwarded-Proto", protocol)),

@@ -1,6 +1,7 @@
 package io.cyxcloud.s3;
 
 import io.cyxcloud.events.bucket.BucketCommand;
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.job.JobSpec;
@@ -26,7 +27,7 @@ final class ValidRequests {
     static final String UNLOCKED = "/bucket/unlocked";
 
     private static final String ETAG =
-            Hashes.hex(Hashes.md5().digest(CONTENT.getBytes(StandardCharsets.UTF_8)));
+            Hashes.hex(MessageDigests.md5().digest(CONTENT.getBytes(StandardCharsets.UTF_8)));
     private static final String TAG = "<Tag><Key>a</Key><Value>b</Value></Tag>";
     private static final String GRANT =
             "<Grant><Grantee><ID>"

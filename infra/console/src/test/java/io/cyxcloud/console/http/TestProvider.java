@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.json.Json;
-import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.Query;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -81,7 +81,7 @@ final class TestProvider implements AutoCloseable {
         Query form = Query.parse(new String(call.getRequestBody().readAllBytes(), UTF_8));
         Grant grant = grants.remove(String.valueOf(form.first("code")));
         byte[] hash =
-                Hashes.sha256().digest(String.valueOf(form.first("code_verifier")).getBytes(UTF_8));
+                MessageDigests.sha256().digest(String.valueOf(form.first("code_verifier")).getBytes(UTF_8));
         String client =
                 "Basic " + Base64.getEncoder().encodeToString("console:secret".getBytes(UTF_8));
         if (grant == null

@@ -3,6 +3,7 @@ package io.cyxcloud.e2e.gateway;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.UriCodec;
@@ -144,7 +145,7 @@ final class RequestFuzzer {
             target = "/";
             body = expand(any(RequestTemplates.ACCOUNT_FORMS), true).getBytes(UTF_8);
             headers.put("content-type", "application/x-www-form-urlencoded");
-            return damaged(signed(iam, Hashes.hex(Hashes.sha256().digest(body))));
+            return damaged(signed(iam, Hashes.hex(MessageDigests.sha256().digest(body))));
         }
 
         private void addQuery(RequestTemplates.Subresource topic) {
@@ -186,7 +187,7 @@ final class RequestFuzzer {
                 return RawSigner.UNSIGNED;
             }
             if (kind < 70) {
-                return Hashes.hex(Hashes.sha256().digest(body));
+                return Hashes.hex(MessageDigests.sha256().digest(body));
             }
             if (kind < 75) {
                 return any(EDGE_VALUES);

@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.files;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
@@ -7,8 +8,6 @@ import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -118,14 +117,8 @@ final class FileStreamIds {
     }
 
     private static long hash(String text, int bits) {
-        try {
-            byte[] digest =
-                    MessageDigest.getInstance("SHA-256")
-                            .digest(text.getBytes(StandardCharsets.UTF_8));
-            return ByteBuffer.wrap(digest).getLong() >>> (Long.SIZE - bits);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        byte[] digest = MessageDigests.sha256().digest(text.getBytes(StandardCharsets.UTF_8));
+        return ByteBuffer.wrap(digest).getLong() >>> (Long.SIZE - bits);
     }
 
     private static long mask(int bits) {

@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.object;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.object.Annotation;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.value.BucketId;
@@ -15,8 +16,6 @@ import io.cyxcloud.placement.store.StoreKeys;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.UUID;
 import org.apache.kafka.common.utils.Bytes;
@@ -210,16 +209,12 @@ final class ObjectKeys {
 
     /** The name is hashed, because tombstones and file boundaries keep the keys of erased rows. */
     static Bytes annotationName(BucketId bucket, String key, VersionId version, String name) {
-        try {
-            byte[] hash =
-                    MessageDigest.getInstance("SHA-256")
-                            .digest((version.value() + name).getBytes(StandardCharsets.UTF_8));
-            return annotationNamePrefix(bucket, key, version)
-                    .bytes(Arrays.copyOf(hash, UUID_BYTES))
-                    .key();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        byte[] hash =
+                MessageDigests.sha256()
+                        .digest((version.value() + name).getBytes(StandardCharsets.UTF_8));
+        return annotationNamePrefix(bucket, key, version)
+                .bytes(Arrays.copyOf(hash, UUID_BYTES))
+                .key();
     }
 
     private static KeyBuilder annotationNamePrefix(BucketId bucket, String key, VersionId version) {

@@ -1,9 +1,9 @@
 package io.cyxcloud.placement.store;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.value.Bytes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * An incremental digest of a set of rows: the word-wise sum of their SHA-256 hashes. Rows can be
@@ -13,18 +13,12 @@ import java.security.NoSuchAlgorithmException;
 public final class RowsDigest {
     private static final int WORDS = 4;
 
-    private final MessageDigest sha;
+    private final MessageDigest sha = MessageDigests.sha256();
     private final long[] sum = new long[WORDS];
     private long rowCount;
     private long rowBytes;
 
-    RowsDigest() {
-        try {
-            sha = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
-    }
+    RowsDigest() {}
 
     void add(byte[] key, byte[] row) {
         change(key, row, 1);

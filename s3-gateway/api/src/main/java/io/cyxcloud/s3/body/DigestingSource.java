@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.body;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.checksum.RunningChecksum;
 import io.cyxcloud.ingest.api.BodySource;
 import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
 /** Hashes the bytes of a copy as they are read. Not thread-safe. */
 public final class DigestingSource implements BodySource {
     private final BodySource source;
-    private final MessageDigest md5 = Hashes.md5();
+    private final MessageDigest md5 = MessageDigests.md5();
     private final Map<ChecksumAlgorithm, RunningChecksum> checksums =
             new EnumMap<>(ChecksumAlgorithm.class);
 

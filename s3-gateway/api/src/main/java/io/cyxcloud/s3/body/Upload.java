@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.body;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.checksum.RunningChecksum;
 import io.cyxcloud.ingest.api.BodySource;
 import io.cyxcloud.s3.auth.core.Authentication;
@@ -50,7 +51,7 @@ public final class Upload implements BodySource {
     private final @Nullable AwsChunkedSource framed;
     private final BodyChecks checks;
     private long lengthBytes;
-    private final MessageDigest md5 = Hashes.md5();
+    private final MessageDigest md5 = MessageDigests.md5();
     private final @Nullable MessageDigest sha256;
     private final Map<ChecksumAlgorithm, RunningChecksum> checksums =
             new EnumMap<>(ChecksumAlgorithm.class);
@@ -66,7 +67,7 @@ public final class Upload implements BodySource {
         this.framed = framed;
         this.checks = checks;
         this.lengthBytes = lengthBytes;
-        this.sha256 = checks.sha256() == null ? null : Hashes.sha256();
+        this.sha256 = checks.sha256() == null ? null : MessageDigests.sha256();
         if (checks.algorithm() != null) {
             compute(checks.algorithm());
         }

@@ -1,6 +1,7 @@
 package io.cyxcloud.s3.iam;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.UriCodec;
@@ -208,7 +209,7 @@ public final class OidcClient implements AutoCloseable {
     }
 
     private static byte[] sha256(String text) {
-        return Hashes.sha256().digest(text.getBytes(StandardCharsets.UTF_8));
+        return MessageDigests.sha256().digest(text.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override

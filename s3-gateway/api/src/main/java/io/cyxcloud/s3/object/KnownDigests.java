@@ -1,6 +1,7 @@
 package io.cyxcloud.s3.object;
 
 import io.cyxcloud.events.checksum.Crc;
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.checksum.PartsChecksum;
 import io.cyxcloud.events.object.ChecksumType;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
@@ -37,7 +38,7 @@ record KnownDigests(ObjectVersion version, long offset, long length) {
         String identity = version.etag() + " " + offset + " " + length;
         return known != null
                 ? known
-                : Hashes.hex(Hashes.md5().digest(identity.getBytes(StandardCharsets.UTF_8)));
+                : Hashes.hex(MessageDigests.md5().digest(identity.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns the checksum of the range's bytes in Base64, or null if it takes a read. */

@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.object.core;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.checksum.PartsChecksum;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
@@ -14,7 +15,6 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.query.Rejection;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -111,12 +111,8 @@ final class UploadAssembly {
      * count.
      */
     static String etag(List<UploadPart> parts) {
-        try {
-            MessageDigest md5 = MessageDigest.getInstance("MD5");
-            return HexFormat.of().formatHex(md5.digest(md5s(parts))) + "-" + parts.size();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        MessageDigest md5 = MessageDigests.md5();
+        return HexFormat.of().formatHex(md5.digest(md5s(parts))) + "-" + parts.size();
     }
 
     private static UploadPart part(Map<Integer, UploadPart> parts, PartReference reference) {

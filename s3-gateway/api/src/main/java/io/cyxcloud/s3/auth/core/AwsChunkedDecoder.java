@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.auth.core;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
@@ -43,7 +44,7 @@ public final class AwsChunkedDecoder {
 
     private final @Nullable ChunkSigner signer;
     private final boolean trailing;
-    private final MessageDigest chunkHash = Hashes.sha256();
+    private final MessageDigest chunkHash = MessageDigests.sha256();
     private final byte[] line = new byte[LINE_BYTES_MAX];
     private final Map<String, String> trailers = new TreeMap<>();
     private int lineLength;

@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.auth.core;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.HeaderText;
 import io.cyxcloud.s3.protocol.core.RequestHead;
@@ -45,7 +46,7 @@ public final class CanonicalRequest {
 
     /** Returns the string to sign for a canonical request. */
     public static String stringToSign(String canonical, String amzDate, SigningScope scope) {
-        String hash = Hashes.hex(Hashes.sha256().digest(HeaderText.bytes(canonical)));
+        String hash = Hashes.hex(MessageDigests.sha256().digest(HeaderText.bytes(canonical)));
         return String.join("\n", SigV4.ALGORITHM, amzDate, scope.text(), hash);
     }
 

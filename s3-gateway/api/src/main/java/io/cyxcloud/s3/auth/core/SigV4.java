@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.auth.core;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.s3.encryption.core.CustomerKey;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.HeaderText;
@@ -179,7 +180,7 @@ public final class SigV4 {
         var _ = checkTime(head.query(), false, amzDate, nowMs);
         checkSignedHeaders(head.headers(), claim);
         Credential credential = credential(head, claim, credentials, nowMs);
-        String hash = Hashes.hex(Hashes.sha256().digest(form));
+        String hash = Hashes.hex(MessageDigests.sha256().digest(form));
         var _ =
                 checkSignature(
                         head, claim, List.of(hash), amzDate, scope.key(credential.secretKey()));

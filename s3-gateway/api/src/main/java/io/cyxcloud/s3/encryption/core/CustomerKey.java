@@ -1,6 +1,6 @@
 package io.cyxcloud.s3.encryption.core;
 
-import io.cyxcloud.s3.protocol.core.Hashes;
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
@@ -104,7 +104,7 @@ public final class CustomerKey {
                     "must provide the client calculated MD5 of the secret key.",
                     null);
         }
-        String computed = Base64.getEncoder().encodeToString(Hashes.md5().digest(bytes));
+        String computed = Base64.getEncoder().encodeToString(MessageDigests.md5().digest(bytes));
         if (!computed.equals(md5)) {
             throw invalid(
                     prefix + "key-md5",

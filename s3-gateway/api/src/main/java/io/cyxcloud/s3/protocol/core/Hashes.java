@@ -1,14 +1,14 @@
 package io.cyxcloud.s3.protocol.core;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The JDK's hash functions, without their checked exceptions. */
+/** Hashes in hex, and the HMACs of request signatures. */
 public final class Hashes {
     /** SHA-256 of the empty string, in hex. */
     public static final String EMPTY_SHA256 =
@@ -16,20 +16,8 @@ public final class Hashes {
 
     private Hashes() {}
 
-    public static MessageDigest md5() {
-        return digest("MD5");
-    }
-
-    public static MessageDigest sha1() {
-        return digest("SHA-1");
-    }
-
-    public static MessageDigest sha256() {
-        return digest("SHA-256");
-    }
-
     public static String sha256Hex(String text) {
-        return hex(sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
+        return hex(MessageDigests.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     public static String hex(byte[] bytes) {
@@ -59,13 +47,5 @@ public final class Hashes {
     public static boolean constantTimeEquals(String a, String b) {
         return MessageDigest.isEqual(
                 a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
-    }
-
-    private static MessageDigest digest(String algorithm) {
-        try {
-            return MessageDigest.getInstance(algorithm);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK provides these algorithms
-        }
     }
 }

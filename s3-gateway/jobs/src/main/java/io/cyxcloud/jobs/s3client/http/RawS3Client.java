@@ -1,5 +1,6 @@
 package io.cyxcloud.jobs.s3client.http;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.s3.auth.core.RequestSigner;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.HeaderText;
@@ -330,9 +331,9 @@ public final class RawS3Client implements AutoCloseable {
                         ? Map.of()
                         : Map.of(
                                 "content-md5",
-                                Base64.getEncoder().encodeToString(Hashes.md5().digest(body)));
+                                Base64.getEncoder().encodeToString(MessageDigests.md5().digest(body)));
         Exchange exchange =
-                begin(request.withHeaders(digest), Hashes.hex(Hashes.sha256().digest(body)));
+                begin(request.withHeaders(digest), Hashes.hex(MessageDigests.sha256().digest(body)));
         var _ =
                 !Set.of("PUT", "POST").contains(request.method())
                         ? exchange.request().end()
