@@ -22,12 +22,12 @@ import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code cyxcloud bench store}. It measures durable shard writes and reads on the
- * engine, alone and behind its server, and compares them with simpler stores.
+ * engine, alone and behind its server, and compares them with a plain file.
  */
 @Command(
         name = "store",
         mixinStandardHelpOptions = true,
-        description = "Measure durable shard writes and reads against simpler stores.",
+        description = "Measure durable shard writes and reads against a plain file.",
         footer = "Exit code: 0 on success, 1 if recovery lost a shard, 2 for invalid options.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchStoreCommand implements Callable<Integer> {

@@ -15,10 +15,6 @@ interface StoreTarget extends AutoCloseable {
         ENGINE_BUFFERED,
         /** One appending writer with group commit, as the disk's baseline. */
         SEQUENTIAL,
-        /** One file per shard: write, sync, rename, sync the directory. */
-        FILES,
-        /** RocksDB with values in blob files and a WAL sync for each write. */
-        BLOBDB,
         /** The engine behind the real server and client, using TLS over TCP. */
         NODE_TCP,
         /** The engine behind the real server and client, using QUIC. */
@@ -34,8 +30,6 @@ interface StoreTarget extends AutoCloseable {
                 case ENGINE -> new EngineTarget(directory, source, true);
                 case ENGINE_BUFFERED -> new EngineTarget(directory, source, false);
                 case SEQUENTIAL -> new SequentialTarget(directory, source);
-                case FILES -> new FilesTarget(directory, source);
-                case BLOBDB -> new BlobDbTarget(directory, source);
                 case NODE_TCP -> new NodeTarget(directory, source, Transport.TCP);
                 case NODE_QUIC -> new NodeTarget(directory, source, Transport.QUIC);
             };

@@ -1,4 +1,4 @@
-/** Benchmarks the storage engine against simpler stores in the same run. */
+/** Benchmarks the storage engine against a plain file in the same run. */
 @NullMarked
 package io.cyxcloud.perf.disk;
 

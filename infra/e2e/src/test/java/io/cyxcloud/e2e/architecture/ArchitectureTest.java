@@ -143,11 +143,7 @@ class ArchitectureTest {
                 ArchitectureRule.confined(
                         ALL,
                         List.of("org.rocksdb.."),
-                        packages(
-                                "shardstore.engine.index",
-                                "placement.store",
-                                "repair.streams",
-                                "perf.disk")));
+                        packages("shardstore.engine.index", "placement.store", "repair.streams")));
     }
 
     /**
