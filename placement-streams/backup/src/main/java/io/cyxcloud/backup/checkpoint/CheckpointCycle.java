@@ -124,7 +124,7 @@ final class CheckpointCycle {
     }
 
     /**
-     * See {@link Checkpointer#purge}.
+     * See {@link CheckpointLeader#purge}.
      *
      * @param everywhere whether to fail if uncommitted files may remain on a node
      */

@@ -25,9 +25,10 @@ import org.slf4j.LoggerFactory;
 /**
  * One term of the instance that backs up, checkpoints and truncates the log. It schedules the work,
  * serves requests and publishes the status. A failing activity is retried with a backoff, and does
- * not hold up the others. Confined to one thread, except {@link #status}.
+ * not hold up the others. A method that fails has lost nothing and can be called again. Blocking,
+ * and confined to one thread, except {@link #status}.
  */
-public final class CheckpointLeader implements Checkpointer, AutoCloseable {
+public final class CheckpointLeader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointLeader.class);
 
     /** Lets the nodes register after a restart of the cluster. */
@@ -136,13 +137,18 @@ public final class CheckpointLeader implements Checkpointer, AutoCloseable {
         cycle.checkpoint();
     }
 
-    @Override
+    /** Moves the recovery point to the present. */
     public void step() throws IOException, InterruptedException {
         requireLeader();
         steps.saveChanges();
     }
 
-    @Override
+    /**
+     * Writes two checkpoints, truncates all topics behind them regardless of {@code log.retention},
+     * and deletes all earlier checkpoints and steps.
+     *
+     * @return the names of the deleted files
+     */
     public List<String> purge() throws IOException, InterruptedException {
         List<String> deleted = cycle.purge(true);
         cycle.measure();
@@ -150,12 +156,7 @@ public final class CheckpointLeader implements Checkpointer, AutoCloseable {
         return deleted;
     }
 
-    @Override
-    public long purgedBeforeMs() {
-        return truncation.purgedBeforeMs();
-    }
-
-    @Override
+    /** Sets the segment age and size of the truncated topics to their normal values. */
     public void applyTopicSettings() throws InterruptedException {
         topics.applySettings(context.schedule());
     }

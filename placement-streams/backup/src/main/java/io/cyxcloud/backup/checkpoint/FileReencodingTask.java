@@ -37,7 +37,7 @@ public final class FileReencodingTask implements LeaderTask {
     }
 
     @Override
-    public void run(Checkpointer leader) throws IOException {
+    public void run(CheckpointLeader leader) throws IOException {
         long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         if (schedule.observe(map.get(), nowMs)) {
             pending.clear();

@@ -9,7 +9,7 @@ import java.io.IOException;
 @FunctionalInterface
 public interface LeaderTask {
     /** Called about once a second while this instance leads, and after a backoff if it failed. */
-    void run(Checkpointer leader) throws IOException, InterruptedException;
+    void run(CheckpointLeader leader) throws IOException, InterruptedException;
 
     /** Called when this instance stops leading. Discards state and closes clients. */
     default void reset() {}

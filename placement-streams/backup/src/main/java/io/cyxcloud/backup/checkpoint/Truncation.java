@@ -206,6 +206,11 @@ final class Truncation {
         return beyond(offsets, beginnings).isEmpty();
     }
 
+    /**
+     * Returns a time, in Unix ms on the leader's clock, such that the data of every object whose
+     * removal was committed earlier is in no readable record, step or checkpoint. The brokers may
+     * still have to delete segment files. 0 if no such time is known.
+     */
     long purgedBeforeMs() {
         return purgedBeforeMs;
     }

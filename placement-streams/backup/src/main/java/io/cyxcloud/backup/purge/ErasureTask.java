@@ -1,6 +1,6 @@
 package io.cyxcloud.backup.purge;
 
-import io.cyxcloud.backup.checkpoint.Checkpointer;
+import io.cyxcloud.backup.checkpoint.CheckpointLeader;
 import io.cyxcloud.backup.checkpoint.LeaderTask;
 import io.cyxcloud.backup.purge.core.PendingErasures;
 import io.cyxcloud.events.purge.PurgeEvent.PurgeWaiting;
@@ -59,7 +59,7 @@ public final class ErasureTask implements LeaderTask {
      * A failure is reported as the cause of the wait, and does not delay the leader's other work.
      */
     @Override
-    public void run(Checkpointer leader) throws InterruptedException {
+    public void run(CheckpointLeader leader) throws InterruptedException {
         PurgeState state = agent.state();
         if (state == null
                 || (System.nanoTime() - nextNs < 0 && state.requestOffset() == seenRequestOffset)) {
@@ -100,7 +100,7 @@ public final class ErasureTask implements LeaderTask {
     }
 
     /** Returns the pause before the next call, in ms. */
-    private long advance(Checkpointer leader, PurgeState state)
+    private long advance(CheckpointLeader leader, PurgeState state)
             throws IOException, InterruptedException {
         if (purge == null) {
             List<ErasuresResponse> erasures = context().pending(false);

@@ -1,6 +1,6 @@
 package io.cyxcloud.backup.purge;
 
-import io.cyxcloud.backup.checkpoint.Checkpointer;
+import io.cyxcloud.backup.checkpoint.CheckpointLeader;
 import io.cyxcloud.backup.purge.core.RemnantReport;
 import io.cyxcloud.events.purge.PurgeEvent.InstanceReported;
 import io.cyxcloud.events.purge.PurgeEvent.PurgeFinished;
@@ -80,7 +80,7 @@ final class Purge implements AutoCloseable {
      * Does as much as it can, and returns what it waits for, or empty when it is complete. Call it
      * again after an exception.
      */
-    Optional<String> advance(Checkpointer leader) throws IOException, InterruptedException {
+    Optional<String> advance(CheckpointLeader leader) throws IOException, InterruptedException {
         while (stage != Stage.DONE) {
             Optional<String> waitingFor =
                     switch (stage) {
@@ -125,7 +125,7 @@ final class Purge implements AutoCloseable {
                 "expired history to be dropped");
     }
 
-    private Optional<String> awaitShards(Checkpointer leader)
+    private Optional<String> awaitShards(CheckpointLeader leader)
             throws IOException, InterruptedException {
         if (remnants == null) {
             remnants = new RemnantWait(context, purgeMs);
@@ -137,7 +137,7 @@ final class Purge implements AutoCloseable {
         return waitingFor;
     }
 
-    private Optional<String> replaceLog(Checkpointer leader)
+    private Optional<String> replaceLog(CheckpointLeader leader)
             throws IOException, InterruptedException {
         close();
         progress.accept("two new checkpoints, and the truncation of the log");

@@ -1,6 +1,6 @@
 package io.cyxcloud.backup.purge;
 
-import io.cyxcloud.backup.checkpoint.Checkpointer;
+import io.cyxcloud.backup.checkpoint.CheckpointLeader;
 import io.cyxcloud.backup.purge.core.RemnantReport;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
@@ -56,7 +56,7 @@ final class RemnantWait {
     }
 
     /** Returns what is still awaited, or empty when the wait is over. */
-    Optional<String> poll(Checkpointer leader) throws IOException, InterruptedException {
+    Optional<String> poll(CheckpointLeader leader) throws IOException, InterruptedException {
         ClusterMap map = context.map().get();
         recheck(map);
         scan(map);
@@ -75,7 +75,7 @@ final class RemnantWait {
     }
 
     /** Lets emptied packs go without their grace period, once no recovery can need them. */
-    private void backUp(Checkpointer leader) throws IOException, InterruptedException {
+    private void backUp(CheckpointLeader leader) throws IOException, InterruptedException {
         List<ErasuresResponse> before = context.pending(false);
         leader.step();
         var _ = context.advance(p -> before.get(p).logMs(), _ -> -1);

@@ -1,6 +1,6 @@
 package io.cyxcloud.backup.purge;
 
-import io.cyxcloud.backup.checkpoint.Checkpointer;
+import io.cyxcloud.backup.checkpoint.CheckpointLeader;
 import io.cyxcloud.backup.purge.core.ReplicaShrinkage;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.topic.Topics;
@@ -89,7 +89,7 @@ final class SegmentRemoval implements AutoCloseable {
      *
      * @throws IOException if a replica is offline, among other causes
      */
-    void truncate(Checkpointer leader) throws IOException, InterruptedException {
+    void truncate(CheckpointLeader leader) throws IOException, InterruptedException {
         Set<TopicPartitionReplica> assigned = assignedReplicas();
         Map<TopicPartitionReplica, Long> sizes = sizes(assigned);
         for (TopicPartitionReplica replica : assigned) {
