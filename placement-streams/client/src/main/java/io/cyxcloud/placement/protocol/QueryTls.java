@@ -89,13 +89,14 @@ public final class QueryTls {
     }
 
     /**
-     * Watches the files until the Vert.x instance closes.
+     * Watches the files until the Vert.x instance closes or the timer is cancelled.
      *
      * @param reload reloads the files; called once they have changed and are consistent with each
      *     other
+     * @return the id of the timer
      */
-    public void watchFiles(Supplier<Future<Boolean>> reload) {
-        vertx.setPeriodic(
+    public long watchFiles(Supplier<Future<Boolean>> reload) {
+        return vertx.setPeriodic(
                 CHECK_PERIOD_MS,
                 _ -> {
                     try {

@@ -124,6 +124,18 @@ class QueryOverTlsTest {
                                         && late.detail().contains("does not respond")));
     }
 
+    @Test
+    void closingOneRouteLeavesTheOthersOpen() {
+        HttpRoute closed = warm(connect("gateway", address));
+        HttpRoute other = warm(connect("repair", address));
+
+        closed.close();
+
+        assertThat(closed.query(new FindBucket("b"), WITHIN))
+                .isInstanceOf(UnavailableResponse.class);
+        assertThat(query(other, new FindBucket("b"))).isEqualTo(new BucketResponse(null));
+    }
+
     private final class Backend implements MetadataRoute {
         private final QueryEndpoint self;
 

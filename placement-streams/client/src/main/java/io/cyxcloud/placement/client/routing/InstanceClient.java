@@ -51,6 +51,7 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
@@ -61,7 +62,6 @@ import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.ClientSSLOptions;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -83,10 +83,24 @@ final class InstanceClient implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(InstanceClient.class);
 
-    private final Vertx vertx =
-            Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2).setPreferNativeTransport(true));
+    /**
+     * Shared, because a server has several clients and most are idle. It is never closed, so it has
+     * daemon threads and no cache directory.
+     */
+    private static final Vertx VERTX =
+            Vertx.vertx(
+                    new VertxOptions()
+                            .setEventLoopPoolSize(2)
+                            .setPreferNativeTransport(true)
+                            .setUseDaemonThread(true)
+                            .setFileSystemOptions(
+                                    new FileSystemOptions()
+                                            .setClassPathResolvingEnabled(false)
+                                            .setFileCachingEnabled(false)));
+
     private final QueryTls tls;
     private final HttpClientAgent client;
+    private final long tlsTimer;
     private final Map<QueryEndpoint, MultiplexedQueryStream> streams = new ConcurrentHashMap<>();
 
     private final Duration silenceMax;
@@ -98,19 +112,14 @@ final class InstanceClient implements AutoCloseable {
     /** Creates a client with a custom timeout for silent instances. */
     InstanceClient(TlsFiles tls, Duration silenceMax) {
         this.silenceMax = silenceMax;
-        try {
-            this.tls = new QueryTls(vertx, tls);
-        } catch (UncheckedIOException e) {
-            var _ = vertx.close();
-            throw e;
-        }
+        this.tls = new QueryTls(VERTX, tls);
         this.client =
-                vertx.createHttpClient(
+                VERTX.createHttpClient(
                         options(this.tls.client()),
                         new PoolOptions()
                                 .setHttp2MaxSize(CONNECTIONS_PER_INSTANCE)
                                 .setMaxWaitQueueSize(QUERIES_WAITING_MAX));
-        this.tls.watchFiles(() -> client.updateSSLOptions(this.tls.client(), true));
+        this.tlsTimer = this.tls.watchFiles(() -> client.updateSSLOptions(this.tls.client(), true));
     }
 
     /**
@@ -190,11 +199,13 @@ final class InstanceClient implements AutoCloseable {
 
     private MultiplexedQueryStream stream(QueryEndpoint to) {
         return new MultiplexedQueryStream(
-                vertx.getOrCreateContext(),
+                VERTX.getOrCreateContext(),
                 new MultiplexedQueryStream.Link() {
                     @Override
                     public Future<HttpClientRequest> open() {
-                        return client.request(request(to, QueryProtocol.STREAM_PATH));
+                        // A closed client throws, which must fail the pending queries.
+                        return Future.succeededFuture(request(to, QueryProtocol.STREAM_PATH))
+                                .compose(client::request);
                     }
 
                     @Override
@@ -258,8 +269,9 @@ final class InstanceClient implements AutoCloseable {
 
     @Override
     public void close() {
+        VERTX.cancelTimer(tlsTimer);
         try {
-            vertx.close() // also closes the client
+            client.close()
                     .toCompletionStage()
                     .toCompletableFuture()
                     .get(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
