@@ -63,6 +63,7 @@ import java.util.Set;
 import org.apache.kafka.common.errors.AuthorizationException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -220,11 +221,12 @@ public final class CyxCloud {
     }
 
     private static int run(ParseResult result) {
-        // `cyxcloud` and `cyxcloud topics` have no action of their own, so print the usage
         ParseResult last = result;
         while (last.hasSubcommand()) {
+            requireNoOwnArguments(last);
             last = last.subcommand();
         }
+        // `cyxcloud` and `cyxcloud bucket` have no action of their own, so print the usage
         Object command = last.commandSpec().userObject();
         boolean callable =
                 command instanceof Runnable || command instanceof java.util.concurrent.Callable;
@@ -237,6 +239,21 @@ public final class CyxCloud {
             return helpExitCode;
         }
         return new CommandLine.RunLast().execute(result);
+    }
+
+    /** Rejects the arguments that precede a subcommand, which would ignore them. */
+    private static void requireNoOwnArguments(ParseResult group) {
+        for (ArgSpec given : group.matchedArgs()) {
+            String name = given instanceof OptionSpec one ? one.longestName() : given.paramLabel();
+            boolean isHelp =
+                    given instanceof OptionSpec one && (one.usageHelp() || one.versionHelp());
+            if (!isHelp && !name.equals("--verbose")) {
+                CommandSpec subcommand = group.subcommand().commandSpec();
+                throw new ParameterException(
+                        subcommand.commandLine(),
+                        "%s cannot precede '%s'".formatted(name, subcommand.name()));
+            }
+        }
     }
 
     private static int reportUsageError(ParameterException failure, String[] arguments) {

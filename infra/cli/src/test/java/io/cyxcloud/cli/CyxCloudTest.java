@@ -131,6 +131,14 @@ class CyxCloudTest {
     }
 
     @Test
+    void rejectsArgumentsBeforeASubcommand() {
+        assertThat(run("usage", "--month", "2026-12", "close")).isEqualTo(2);
+        assertThat(err.toString()).contains("--month cannot precede 'close'");
+        assertThat(run("object", "--version", "1", "purge", "b", "k", "--yes")).isEqualTo(2);
+        assertThat(run("--verbose", "usage", "--verbose", "close", "--help")).isZero();
+    }
+
+    @Test
     void reportsLocationWithoutExport(@TempDir Path directory) {
         assertThat(
                         run(
