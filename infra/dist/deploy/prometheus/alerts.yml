@@ -10,7 +10,7 @@ groups:
         annotations:
           summary: "{{ $value }} chunks of class {{ $labels.class }} cannot be read"
           runbook: >-
-            More disks are unavailable than the storage class tolerates. Find them with `./cyxcloud machine disks` and bring
+            More disks are unavailable than the storage class tolerates. Find them with `./cyxcloud machine --disks` and bring
             them back; their shards become available immediately. Do not remove or wipe disks.
             `./cyxcloud verify` lists the data that remains unreadable.
       - alert: CyxCloudDataAtRisk
@@ -56,7 +56,7 @@ groups:
         annotations:
           summary: "The event log is not being backed up or checkpointed"
           runbook: >-
-            `./cyxcloud log status` shows the failure. Until it ends, the log grows, and losing all brokers loses the
+            `./cyxcloud log` shows the failure. Until it ends, the log grows, and losing all brokers loses the
             changes since the recovery point. The usual causes are too few disks and a missing key file.
       - alert: CyxCloudLogTooLarge
         expr: max(cyxcloud_log_bytes / cyxcloud_log_bytes_max) > 1.5
@@ -138,7 +138,7 @@ groups:
         annotations:
           summary: "Disk {{ $labels.disk }} is full or broken"
           runbook: >-
-            `./cyxcloud machine disks {{ $labels.disk }}` shows the cause. If the disk is full, add capacity. If it
+            `./cyxcloud machine {{ $labels.disk }}` shows the cause. If the disk is full, add capacity. If it
             is broken, replace it with an empty disk (restart a separate role). Its shards are rebuilt automatically.
       - alert: CyxCloudDiskFull
         expr: cyxcloud_disk_used_bytes / cyxcloud_disk_capacity_bytes > 0.9
@@ -223,7 +223,7 @@ groups:
         annotations:
           summary: "The replica of {{ $labels.bucket }} is more than 15 minutes behind"
           runbook: >-
-            A failover would lose the writes since the recovery point. Run `cyxcloud job list` for the
+            A failover would lose the writes since the recovery point. Run `cyxcloud job` for the
             backlog and the latest failure. This is expected during the first copy of a large bucket.
       - alert: CyxCloudSnapshotScheduleFailing
         expr: cyxcloud_snapshot_schedules_failing > 0
@@ -232,5 +232,5 @@ groups:
         annotations:
           summary: "Scheduled snapshots are not being taken"
           runbook: >-
-            `cyxcloud job list` names the bucket and the cause. A bucket can have 500 snapshots and forks, and gets no
+            `cyxcloud job` names the bucket and the cause. A bucket can have 500 snapshots and forks, and gets no
             snapshots while it reads through to the source of a migration.

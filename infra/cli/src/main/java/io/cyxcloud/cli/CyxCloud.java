@@ -60,6 +60,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import org.apache.kafka.common.errors.AuthorizationException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -228,8 +229,7 @@ public final class CyxCloud {
         }
         // `cyxcloud` and `cyxcloud bucket` have no action of their own, so print the usage
         Object command = last.commandSpec().userObject();
-        boolean callable =
-                command instanceof Runnable || command instanceof java.util.concurrent.Callable;
+        boolean callable = command instanceof Runnable || command instanceof Callable;
         if (!callable && command.getClass().isAnnotationPresent(Command.class)) {
             Integer helpExitCode = CommandLine.executeHelpRequest(result);
             if (helpExitCode == null) {
@@ -260,7 +260,12 @@ public final class CyxCloud {
         CommandLine line = failure.getCommandLine();
         PrintWriter err = line.getErr();
         err.println("cyxcloud: " + failure.getMessage());
-        if (!UnmatchedArgumentException.printSuggestions(failure, err)) {
+        if (failure instanceof UnmatchedArgumentException
+                && List.of(arguments).contains("list")
+                && line.getCommand() instanceof Callable
+                && !line.getSubcommands().isEmpty()) {
+            err.println("Omit 'list': '" + line.getCommandSpec().qualifiedName() + "' lists.");
+        } else if (!UnmatchedArgumentException.printSuggestions(failure, err)) {
             err.println("Try '" + line.getCommandSpec().qualifiedName() + " --help'.");
         }
         return EXIT_USAGE;

@@ -121,6 +121,8 @@ class CyxCloudTest {
                                 "quarantine --ack cyx.placements/0/1",
                                 "store --check disk shard",
                                 "store disk --to file",
+                                "machine --disks m1-d1",
+                                "keys --retired --key-file file",
                                 "purges --timeout 1",
                                 "purges --now --json",
                                 "role janitor"))
@@ -136,6 +138,23 @@ class CyxCloudTest {
         assertThat(err.toString()).contains("--month cannot precede 'close'");
         assertThat(run("object", "--version", "1", "purge", "b", "k", "--yes")).isEqualTo(2);
         assertThat(run("--verbose", "usage", "--verbose", "close", "--help")).isZero();
+    }
+
+    @Test
+    void groupsListWithoutASubcommand() {
+        assertThat(List.of("user list", "user key list bob", "job list", "job pasue", "object b"))
+                .allMatch(line -> run(line.split(" ", -1)) == 2);
+        assertThat(err.toString())
+                .contains("'cyxcloud user' lists", "'cyxcloud user key' lists")
+                .contains("'pasue' is not a subcommand", "Missing required BUCKET and KEY");
+    }
+
+    @Test
+    void nameOfASubcommandIsAnArgumentAfterTwoDashes() {
+        CommandLine line = CyxCloud.commandLineFor("object");
+        var object = line.parseArgs("object", "--", "history", "purge").subcommand();
+        assertThat(object.hasSubcommand()).isFalse();
+        assertThat(object.matchedPositionalValue(0, "")).isEqualTo("history");
     }
 
     @Test
@@ -159,9 +178,9 @@ class CyxCloudTest {
         String pki = directory.resolve("pki").toString();
         assertThat(run("pki", "init", "--dir", pki)).isZero();
         assertThat(run("pki", "issue", "--dir", pki, "--role", "disk", "--name", "n1")).isZero();
-        assertThat(run("pki", "list", "--dir", pki)).isZero();
+        assertThat(run("pki", "--dir", pki)).isZero();
         assertThat(out.toString()).containsPattern("valid +20.* cyx://disk/n1");
-        assertThat(run("pki", "list", "--json", "--dir", pki)).isZero();
+        assertThat(run("pki", "--json", "--dir", pki)).isZero();
         assertThat(out.toString())
                 .containsPattern("\\{\"state\":\"valid\",.*\"holder\":\"cyx://disk/n1\"}");
     }

@@ -16,7 +16,7 @@ enum AlertRule {
     DATA_UNREADABLE(
             "CyxCloudDataUnreadable",
             "page",
-            "More disks are unavailable than the storage class tolerates. Find them with `./cyxcloud machine disks` and bring them back; their shards become available immediately. Do not remove or wipe disks. `./cyxcloud verify` lists the data that remains unreadable."),
+            "More disks are unavailable than the storage class tolerates. Find them with `./cyxcloud machine --disks` and bring them back; their shards become available immediately. Do not remove or wipe disks. `./cyxcloud verify` lists the data that remains unreadable."),
     DATA_AT_RISK(
             "CyxCloudDataAtRisk",
             "page",
@@ -36,7 +36,7 @@ enum AlertRule {
     LOG_BACKUP_BEHIND(
             "CyxCloudLogBackupBehind",
             "ticket",
-            "`./cyxcloud log status` shows the failure. Until it ends, the log grows, and losing all brokers loses the changes since the recovery point. The usual causes are too few disks and a missing key file."),
+            "`./cyxcloud log` shows the failure. Until it ends, the log grows, and losing all brokers loses the changes since the recovery point. The usual causes are too few disks and a missing key file."),
     LOG_TOO_LARGE(
             "CyxCloudLogTooLarge",
             "ticket",
@@ -44,7 +44,7 @@ enum AlertRule {
     DISK_NOT_SOUND(
             "CyxCloudDiskNotSound",
             "ticket",
-            "`./cyxcloud machine disks {{ $labels.disk }}` shows the cause. If the disk is full, add capacity. If it is broken, replace it with an empty disk (restart a separate role). Its shards are rebuilt automatically."),
+            "`./cyxcloud machine {{ $labels.disk }}` shows the cause. If the disk is full, add capacity. If it is broken, replace it with an empty disk (restart a separate role). Its shards are rebuilt automatically."),
     NODE_FULL(
             "CyxCloudDiskFull",
             "ticket",

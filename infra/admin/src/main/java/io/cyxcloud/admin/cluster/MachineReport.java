@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One machine in {@code machine list}. Pure.
+ * One machine in {@code cyxcloud machine}. Pure.
  *
  * @param state active, draining or joining
  * @param responding whether its peer API responds

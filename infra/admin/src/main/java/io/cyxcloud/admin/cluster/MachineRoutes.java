@@ -70,8 +70,8 @@ final class MachineRoutes {
                 .orElseThrow(() ->
                         AdminException.conflict(
                                 cluster.isServing()
-                                        ? "this console is not part of a 'cyxcloud server'. For separate roles, 'cyxcloud machine disks' lists the disks"
-                                        : "found no running 'cyxcloud server'. Run this command on one of the cluster's machines, as the server's user; --data DISK selects the server. For separate roles, use 'cyxcloud machine disks'"));
+                                        ? "this console is not part of a 'cyxcloud server'. For separate roles, 'cyxcloud machine --disks' lists the disks"
+                                        : "found no running 'cyxcloud server'. Run this command on one of the cluster's machines, as the server's user; --data DISK selects the server. For separate roles, use 'cyxcloud machine --disks'"));
     }
 
     private PeerAdmin admin() throws IOException {

@@ -32,7 +32,7 @@ record Member(Roster roster, MachineEntry machine, @Nullable DiskEntry disk) {
             }
         }
         throw new OperatorException(
-                "there is no machine or disk " + name + "; 'cyxcloud machine list' shows them");
+                "there is no machine or disk " + name + "; 'cyxcloud machine' shows them");
     }
 
     String name() {

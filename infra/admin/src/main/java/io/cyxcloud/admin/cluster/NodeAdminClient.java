@@ -70,7 +70,7 @@ final class NodeAdminClient implements AutoCloseable {
                         + " s; run '"
                         + (command instanceof ForCluster
                                 ? "cyxcloud rebalance"
-                                : "cyxcloud machine disks " + command.node())
+                                : "cyxcloud machine " + command.node())
                         + "' later to check whether the command was applied");
     }
 

@@ -137,7 +137,7 @@ final class NodeRoutes {
                                 AdminException.notFound(
                                         "unknown disk "
                                                 + id
-                                                + ": run 'cyxcloud machine disks' to list the disks"));
+                                                + ": run 'cyxcloud machine --disks' to list the disks"));
         ClusterApi.DrainState drain =
                 node.isDraining() ? ClusterApi.DrainState.DRAINING : ClusterApi.DrainState.NONE;
         if (node.hasAdminState(AdminStateKind.REMOVED)) {

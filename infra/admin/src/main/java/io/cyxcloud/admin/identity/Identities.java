@@ -110,7 +110,7 @@ record Identities(AdminCluster cluster) {
             case NO_SUCH_ENTITY ->
                     AdminException.notFound(
                             detail
-                                    + ": 'cyxcloud user list', 'user group list' and 'user policy catalog' show the existing names");
+                                    + ": 'cyxcloud user', 'cyxcloud user group' and 'cyxcloud user policy' show the existing names");
             case DELETE_CONFLICT ->
                     AdminException.conflict(
                             detail

@@ -119,7 +119,7 @@ final class RetiredKeys {
                         .orElseThrow(() ->
                                 new OperatorException(
                                         id
-                                                + " is not a retired key version; 'cyxcloud keys uses' lists them"));
+                                                + " is not a retired key version; 'cyxcloud keys --retired' lists them"));
         Instant safe = Instant.ofEpochMilli(version.untilMs()).plus(config.ingest().lease());
         if (Instant.now().isBefore(safe)) {
             throw new OperatorException(

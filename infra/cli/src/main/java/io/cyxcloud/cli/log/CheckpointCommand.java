@@ -56,7 +56,7 @@ public final class CheckpointCommand implements Callable<Integer> {
                         new ClusterApi.Checkpoint(truncate, timeoutSeconds),
                         ClusterApi.LogStatus.class,
                         output -> output.lines().forEach(this::progress));
-        LogStatusCommand.print(spec, status, json);
+        LogCommand.print(spec, status, json);
         return 0;
     }
 

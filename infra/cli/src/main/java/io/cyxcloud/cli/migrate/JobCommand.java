@@ -5,48 +5,55 @@ import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Shows and controls jobs of every kind. */
 @Command(
         name = "job",
-        description = "Show and control jobs, such as migrations and restores.",
-        synopsisSubcommandLabel = "COMMAND",
+        description = "List and control jobs, such as migrations and restores.",
         footer = {
             "Examples:",
-            "  cyxcloud job list replication",
+            "  cyxcloud job replication",
             "  cyxcloud job throttle migration/photos 50MiB"
         })
-@SuppressWarnings("NullAway.Init") // picocli sets the field
-public final class JobCommand {
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class JobCommand implements Callable<Integer> {
     private static final String ID = "Job id, such as migration/photos.";
 
     @Spec private CommandSpec spec;
+    @Mixin private AdminOptions admin;
 
-    @Command(name = "list", description = "List the running and recent jobs with their progress.")
-    void list(
-            @Mixin AdminOptions admin,
-            @Parameters(
-                            arity = "0..1",
-                            paramLabel = "PREFIX",
-                            description = "Only jobs whose ids start with this.")
-                    @Nullable String prefix,
-            @Option(
-                            names = "--json",
-                            description =
-                                    "Print one JSON object per line, with the first problems.")
-                    boolean json)
-            throws IOException, InterruptedException {
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "PREFIX",
+            description = "List only the jobs whose ids start with this.")
+    private @Nullable String prefix;
+
+    @Option(
+            names = "--json",
+            description = "Print one JSON object per line, with the first problems.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (prefix != null) {
+            requireKnownKind(prefix);
+        }
         try (AdminClient client = admin.open("job")) {
             String after = "";
             while (after != null) {
@@ -61,6 +68,18 @@ public final class JobCommand {
                                         spec, json ? Json.text(job) : AdminJobs.describe(job)));
                 after = page.next();
             }
+        }
+        return 0;
+    }
+
+    /** Without this check, a mistyped subcommand would be a prefix, and report "no jobs". */
+    private void requireKnownKind(String start) {
+        List<String> kinds = Stream.of(JobKind.values()).map(kind -> kind.id("")).toList();
+        if (kinds.stream().noneMatch(kind -> kind.startsWith(start) || start.startsWith(kind))) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "'%s' is not a subcommand, and job ids start with one of %s"
+                            .formatted(start, String.join(", ", kinds)));
         }
     }
 

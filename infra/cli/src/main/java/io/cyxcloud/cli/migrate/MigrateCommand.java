@@ -106,7 +106,7 @@ public final class MigrateCommand {
             @Option(
                             names = "--no-wait",
                             description =
-                                    "Let the cluster verify, and continue after a restart. 'job list --json' shows the totals and the first differences.")
+                                    "Let the cluster verify, and continue after a restart. 'cyxcloud job --json' shows the totals and the first differences.")
                     boolean noWait)
             throws IOException, InterruptedException {
         if (noWait && options.report != null) {

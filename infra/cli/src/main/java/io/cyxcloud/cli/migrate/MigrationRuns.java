@@ -72,7 +72,7 @@ final class MigrationRuns {
                             new MigrationApi.StartRequest(
                                     source, bucket, delete, rate, readThrough, mode));
             started.put(bucket, job);
-            report.print(bucket + ": started; 'cyxcloud job list' shows its progress");
+            report.print(bucket + ": started; 'cyxcloud job' shows its progress");
         });
     }
 

@@ -12,6 +12,7 @@ import io.cyxcloud.runtime.json.EventJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -25,9 +26,12 @@ import picocli.CommandLine.Spec;
  * Administers the machines and disks of a cluster. A name's form tells a server's machine or disk,
  * which may hold a log replica too, from a separately run disk.
  */
-@Command(name = "machine", description = "List, drain and remove machines and their disks.")
-@SuppressWarnings("NullAway.Init") // picocli sets the field
-public final class MachineCommand {
+@Command(
+        name = "machine",
+        description = "List, drain and remove machines and their disks.",
+        footer = "Without arguments, lists the servers. This works while the log is down.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class MachineCommand implements Callable<Integer> {
     private static final String NAME = "A machine, such as m2, or a disk, such as m2-d1.";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -35,15 +39,37 @@ public final class MachineCommand {
     private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(5);
 
     @Spec private CommandSpec spec;
+    @Mixin private AdminOptions admin;
 
-    @Command(
-            name = "list",
-            description = "List the servers and their disks. Works while the log is down.")
-    int list(
-            @Mixin AdminOptions options,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws IOException, InterruptedException {
-        List<MachineReport> machines = options.call(ClusterApi.MACHINES, None.VALUE).machines();
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "DISK",
+            description = "Show this disk, such as m2-d1, with the progress of its drain.")
+    private @Nullable String disk;
+
+    @Option(
+            names = "--disks",
+            description = "List the health, location and capacity of all disks instead.")
+    private boolean disks;
+
+    @Option(names = "--json", description = "Print one JSON object per line.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Terminal.requireAlone(spec, "--disks", "DISK");
+        if (disk != null) {
+            showDisk(disk);
+        } else if (disks) {
+            listDisks();
+        } else {
+            listMachines();
+        }
+        return 0;
+    }
+
+    private void listMachines() throws IOException, InterruptedException {
+        List<MachineReport> machines = admin.call(ClusterApi.MACHINES, None.VALUE).machines();
         Terminal.write(
                 spec,
                 json
@@ -51,37 +77,26 @@ public final class MachineCommand {
                         : machines.stream()
                                 .map(MachineReport::lines)
                                 .collect(Collectors.joining()));
-        return 0;
     }
 
-    @Command(name = "disks", description = "Show the health, location and capacity of disks.")
-    int disks(
-            @Mixin AdminOptions options,
-            @Parameters(
-                            arity = "0..1",
-                            paramLabel = "DISK",
-                            description = "Only this disk, with the progress of its drain.")
-                    @Nullable String name,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws IOException, InterruptedException {
-        if (name == null) {
-            ClusterApi.Rows nodes = options.call(ClusterApi.NODES, None.VALUE);
-            if (json) {
-                nodes.rows().forEach(node -> Terminal.write(spec, node + "\n"));
-            } else {
-                Terminal.write(spec, nodes.report());
-            }
-            return 0;
+    private void listDisks() throws IOException, InterruptedException {
+        ClusterApi.Rows nodes = admin.call(ClusterApi.NODES, None.VALUE);
+        if (json) {
+            nodes.rows().forEach(node -> Terminal.write(spec, node + "\n"));
+        } else {
+            Terminal.write(spec, nodes.report());
         }
+    }
 
-        try (AdminClient client = options.open("machine")) {
+    private void showDisk(String name) throws IOException, InterruptedException {
+        try (AdminClient client = admin.open("machine")) {
             ClusterApi.NodeName request = new ClusterApi.NodeName(name);
             ClusterApi.NodeDetail node = client.call(ClusterApi.NODE, request);
             if (node.drain() == ClusterApi.DrainState.REMOVED) {
                 throw new OperatorException(
                         "unknown disk "
                                 + name
-                                + ": run 'cyxcloud machine disks' to list the disks");
+                                + ": run 'cyxcloud machine --disks' to list the disks");
             }
             Terminal.write(spec, json ? node.disk() + "\n" : node.report());
             long endNs = System.nanoTime() + COUNT_TIMEOUT.toNanos();
@@ -96,7 +111,6 @@ public final class MachineCommand {
                 Terminal.write(spec, node.progress() + "\n");
             }
         }
-        return 0;
     }
 
     @Command(

@@ -8,11 +8,13 @@ import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -20,32 +22,41 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "object",
         description = "Show an object's shard locations or history, or purge it.",
+        footer = {
+            "Without a command, prints one line per chunk, with the number of available shards and"
+                    + " INDEX:DISK for each shard. DISK? means that the disk has not acknowledged the"
+                    + " shard. INDEX:- means that no disk stores it.",
+            "Example:",
+            "  cyxcloud object photos 2026/cat.jpg"
+        },
         subcommands = PurgeCommand.class)
-@SuppressWarnings("NullAway.Init") // picocli sets the field
-public final class ObjectsCommand {
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class ObjectsCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
+    @Mixin private AdminOptions admin;
 
-    @Command(
-            name = "show",
-            description = "Show an object and the disks that store its shards.",
-            footer = {
-                "Prints one line per chunk, with the number of available shards and INDEX:DISK for"
-                        + " each shard. DISK? means that the disk has not acknowledged the shard."
-                        + " INDEX:- means that no disk stores it.",
-                "Example:",
-                "  cyxcloud object show photos 2026/cat.jpg"
-            })
-    int show(
-            @Mixin AdminOptions admin,
-            @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String bucket,
-            @Parameters(paramLabel = "KEY", description = "Object key.") String key,
-            @Option(
-                            names = "--version",
-                            paramLabel = "ID",
-                            description = "Version id. Default: the current version.")
-                    @Nullable String version,
-            @Option(names = "--json", description = "Print one JSON object.") boolean json)
-            throws IOException, InterruptedException {
+    // Both are optional, because picocli would otherwise require them before a subcommand too.
+    @Parameters(index = "0", arity = "0..1", paramLabel = "BUCKET", description = "Bucket name.")
+    private @Nullable String bucket;
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "Object key.")
+    private @Nullable String key;
+
+    @Option(
+            names = "--version",
+            paramLabel = "ID",
+            description = "Version id. Default: the current version.")
+    private @Nullable String version;
+
+    @Option(names = "--json", description = "Print one JSON object.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (bucket == null || key == null) {
+            throw new ParameterException(
+                    spec.commandLine(), "Missing required BUCKET and KEY, or COMMAND");
+        }
         PrintWriter out = spec.commandLine().getOut();
         out.print(
                 admin.call(ObjectApi.SHOW, new ObjectApi.ShowRequest(bucket, key, version, json))

@@ -13,11 +13,13 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -25,21 +27,85 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "snapshot",
         description = "Keep a bucket's objects as they are now, without copying them.",
-        synopsisSubcommandLabel = "COMMAND",
         footer = {
+            "EXCLUSIVE is the size of the objects that the bucket has replaced or deleted, and that only this snapshot or fork has.",
             "Examples:",
             "  cyxcloud bucket snapshot create photos before-cleanup",
+            "  cyxcloud bucket snapshot photos",
             "  cyxcloud ls s3://photos--at--before-cleanup",
             "  cyxcloud bucket restore photos --to before-cleanup",
             "  cyxcloud bucket snapshot schedule photos --every 1d --keep 30 --lock 7d"
         })
-@SuppressWarnings("NullAway.Init") // picocli sets the field
-public final class SnapshotCommand {
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class SnapshotCommand implements Callable<Integer> {
     private static final String UNTIL =
             "Prevent deletion and purge until this time (ISO-8601), even by root. This cannot be undone.";
     private static final int BUCKET_CHARS_MAX = 63;
 
     @Spec private CommandSpec spec;
+    @Mixin private AdminOptions cluster;
+
+    @Parameters(
+            arity = "0..1", // picocli would otherwise require it before a subcommand too
+            paramLabel = "BUCKET",
+            description = "List this bucket's snapshots and forks.")
+    private @Nullable String listed;
+
+    @Option(names = "--quick", description = "Do not compute the exclusive space.")
+    private boolean quick;
+
+    @Option(names = "--json", description = "Print one JSON object per line.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (listed == null) {
+            throw new ParameterException(spec.commandLine(), "Missing required BUCKET or COMMAND");
+        }
+        SnapshotApi.Snapshots found =
+                cluster.call(SnapshotApi.LIST, new SnapshotApi.SnapshotsRequest(listed, quick));
+        if (json) {
+            found.entries().forEach(one -> Terminal.print(spec, Documents.toJson(one).toString()));
+            return 0;
+        }
+        String format =
+                "%-"
+                        + Math.max(
+                                4,
+                                found.entries().stream()
+                                        .mapToInt(one -> one.name().length())
+                                        .max()
+                                        .orElse(0))
+                        + "s  %-8s  %-20s  %11s  %10s  %10s  %s";
+        Terminal.print(
+                spec,
+                found.entries().isEmpty()
+                        ? "no snapshots; 'cyxcloud bucket snapshot create' takes one"
+                        : format.formatted(
+                                "NAME",
+                                "KIND",
+                                "CREATED",
+                                "OBJECTS",
+                                "SIZE",
+                                "EXCLUSIVE",
+                                "LOCKED UNTIL"));
+        for (SnapshotApi.Entry one : found.entries()) {
+            Terminal.print(
+                    spec,
+                    format.formatted(
+                            one.name(),
+                            one.fork() ? "fork" : "snapshot",
+                            time(one.createdMs()),
+                            one.objects(),
+                            StatusReport.size(one.sizeBytes()),
+                            one.exclusiveBytes() == null
+                                    ? "-"
+                                    : StatusReport.size(one.exclusiveBytes()),
+                            one.lockedUntilMs() == 0 ? "-" : time(one.lockedUntilMs())));
+        }
+        Terminal.print(spec, describe(found.schedule()));
+        return 0;
+    }
 
     @Command(name = "create", description = "Take a snapshot.")
     void create(
@@ -80,63 +146,6 @@ public final class SnapshotCommand {
                 admin.call(
                         SnapshotApi.LOCK, new SnapshotApi.SnapshotRequest(bucket, name, untilMs));
         Terminal.print(spec, name + " is locked until " + time(untilMs));
-    }
-
-    @Command(
-            name = "list",
-            description = "List a bucket's snapshots and forks.",
-            footer =
-                    "EXCLUSIVE is the size of the objects that the bucket has replaced or deleted, and that only this snapshot or fork has.")
-    void list(
-            @Mixin AdminOptions admin,
-            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
-                    String bucket,
-            @Option(names = "--quick", description = "Do not compute the exclusive space.")
-                    boolean quick,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws IOException, InterruptedException {
-        SnapshotApi.Snapshots found =
-                admin.call(SnapshotApi.LIST, new SnapshotApi.SnapshotsRequest(bucket, quick));
-        if (json) {
-            found.entries().forEach(one -> Terminal.print(spec, Documents.toJson(one).toString()));
-            return;
-        }
-        String format =
-                "%-"
-                        + Math.max(
-                                4,
-                                found.entries().stream()
-                                        .mapToInt(one -> one.name().length())
-                                        .max()
-                                        .orElse(0))
-                        + "s  %-8s  %-20s  %11s  %10s  %10s  %s";
-        Terminal.print(
-                spec,
-                found.entries().isEmpty()
-                        ? "no snapshots; 'cyxcloud bucket snapshot create' takes one"
-                        : format.formatted(
-                                "NAME",
-                                "KIND",
-                                "CREATED",
-                                "OBJECTS",
-                                "SIZE",
-                                "EXCLUSIVE",
-                                "LOCKED UNTIL"));
-        for (SnapshotApi.Entry one : found.entries()) {
-            Terminal.print(
-                    spec,
-                    format.formatted(
-                            one.name(),
-                            one.fork() ? "fork" : "snapshot",
-                            time(one.createdMs()),
-                            one.objects(),
-                            StatusReport.size(one.sizeBytes()),
-                            one.exclusiveBytes() == null
-                                    ? "-"
-                                    : StatusReport.size(one.exclusiveBytes()),
-                            one.lockedUntilMs() == 0 ? "-" : time(one.lockedUntilMs())));
-        }
-        Terminal.print(spec, describe(found.schedule()));
     }
 
     @Command(

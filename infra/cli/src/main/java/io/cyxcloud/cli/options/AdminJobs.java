@@ -166,7 +166,7 @@ public final class AdminJobs {
             var _ = request.get(CANCEL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException | InterruptedException e) {
             System.err.println(
-                    "cyxcloud: job " + id + " may still be running; see 'cyxcloud job list'");
+                    "cyxcloud: job " + id + " may still be running; see 'cyxcloud job'");
         }
     }
 }

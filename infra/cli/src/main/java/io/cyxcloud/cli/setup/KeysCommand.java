@@ -22,27 +22,49 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Manages the master key file, whose keys wrap the data keys. */
-@Command(name = "keys", description = "Create, rotate, destroy, lock and escrow the master keys.")
-public final class KeysCommand {
+@Command(
+        name = "keys",
+        description = "List, create, rotate, destroy, lock and escrow the master keys.",
+        footer = "The list does not contain key material.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class KeysCommand implements Callable<Integer> {
     private static final String CLUSTER_KEY_FILE =
             "Needs a running cluster. The key file is ingest.keyFile, with ingest.keyPassphrase.";
 
     static final String THIS_COPY =
             "With an endpoint: accept that only the console's key file changes, unless the cluster runs 'cyxcloud server'.";
 
-    @Command(name = "list", description = "List the keys. Does not print key material.")
-    int list(
-            @Mixin KeyFileOptions.Online key,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws IOException, InterruptedException {
-        List<KeyApi.Key> keys = key.list();
+    @Spec private CommandSpec spec;
+    @Mixin private KeyFileOptions.Online listed;
+
+    @Option(
+            names = "--retired",
+            description =
+                    "List the retired versions instead, with what still needs each. "
+                            + CLUSTER_KEY_FILE)
+    private boolean retired;
+
+    @Option(names = "--json", description = "Print one JSON object per line.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Terminal.requireAlone(spec, "--retired", "--key-file", "--current", "--this-copy-only");
+        if (retired) {
+            KeyJobs.printUses(listed.admin, json);
+            return 0;
+        }
+        List<KeyApi.Key> keys = listed.list();
         if (json) {
             System.out.print(EventJson.lines(keys));
             return 0;
@@ -100,18 +122,6 @@ public final class KeysCommand {
     }
 
     @Command(
-            name = "uses",
-            description = "Show what still needs each retired key version.",
-            footer = CLUSTER_KEY_FILE)
-    int uses(
-            @Mixin AdminOptions admin,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws IOException, InterruptedException {
-        KeyJobs.printUses(admin, json);
-        return 0;
-    }
-
-    @Command(
             name = "rewrap",
             description =
                     "Move objects, secrets and backup files to the current key versions. Does not rewrite object data.",
@@ -137,7 +147,7 @@ public final class KeysCommand {
             @Parameters(
                             paramLabel = "VERSION",
                             arity = "1..*",
-                            description = "Version ids, as 'keys uses' prints them.")
+                            description = "Version ids, as 'keys --retired' prints them.")
                     List<String> ids)
             throws IOException, InterruptedException {
         if (!yes

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,14 +29,19 @@ import picocli.CommandLine.Spec;
 /** Manages the cluster's certificate authority and certificates. */
 @Command(
         name = "pki",
-        description = "Create a CA; issue, renew and revoke certificates.",
+        description = "List, issue, renew and revoke certificates.",
+        footer = "The list shows each certificate's state, expiry, serial number and subject.",
         subcommands = AnalystCommand.class)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-public final class PkiCommand {
+public final class PkiCommand implements Callable<Integer> {
     static final String OUTPUT =
             "Output directory (default: the CA directory; for a server's CA, the working directory).";
 
     @Spec CommandSpec spec;
+    @Mixin private AuthorityOptions listed;
+
+    @Option(names = "--json", description = "Print one JSON object per line.")
+    private boolean json;
 
     /** Options that select the certificate authority. */
     static final class AuthorityOptions {
@@ -177,16 +183,12 @@ public final class PkiCommand {
         return 0;
     }
 
-    @Command(
-            name = "list",
-            description = "List issued certificates: state, expiry, serial number and subject.")
-    int list(
-            @Mixin AuthorityOptions authority,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws IOException {
+    /** Lists the issued certificates. */
+    @Override
+    public Integer call() throws IOException {
         Instant now = Instant.now();
         List<CertificateRow> rows =
-                authority.access().open().issued().stream()
+                listed.access().open().issued().stream()
                         .map(one -> CertificateRow.of(one, now))
                         .toList();
         if (json) {
@@ -198,7 +200,7 @@ public final class PkiCommand {
         return 0;
     }
 
-    /** One line of {@code pki list}. */
+    /** One line of the listing. */
     private record CertificateRow(String state, Instant notAfter, String serial, String holder) {
         static CertificateRow of(IssuedCertificate issued, Instant now) {
             String state =

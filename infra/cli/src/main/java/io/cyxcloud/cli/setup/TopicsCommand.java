@@ -14,13 +14,41 @@ import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.server.roles.LogGuard;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Plans, creates and lists the event log's topics on the brokers. */
-@Command(name = "topics", description = "Plan, create or list the topics of the event log.")
-public final class TopicsCommand {
+@Command(name = "topics", description = "List, plan or create the topics of the event log.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class TopicsCommand implements Callable<Integer> {
+    @Mixin private BrokerOptions cluster;
+
+    @Option(names = "--json", description = "Print one JSON object per line.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        try (BrokerLink broker = new BrokerLink(cluster.awaitBroker("topics").kafka())) {
+            Map<Topic<?>, Integer> counts = broker.partitionCounts();
+            List<TopicRow> rows =
+                    Topics.ALL.stream()
+                            .map(topic ->
+                                    new TopicRow(
+                                            topic.name(),
+                                            counts.getOrDefault(topic, 0),
+                                            topic.description()))
+                            .toList();
+            if (json) {
+                System.out.print(EventJson.lines(rows));
+            } else {
+                rows.forEach(row -> System.out.println(row.text()));
+            }
+        }
+        return 0;
+    }
+
     @Command(
             name = "plan",
             description =
@@ -90,34 +118,8 @@ public final class TopicsCommand {
         }
     }
 
-    @Command(
-            name = "list",
-            description = "List the required topics and whether each exists on the brokers.")
-    int list(
-            @Mixin BrokerOptions options,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws InterruptedException {
-        try (BrokerLink broker = new BrokerLink(options.awaitBroker("topics").kafka())) {
-            Map<Topic<?>, Integer> counts = broker.partitionCounts();
-            List<TopicRow> rows =
-                    Topics.ALL.stream()
-                            .map(topic ->
-                                    new TopicRow(
-                                            topic.name(),
-                                            counts.getOrDefault(topic, 0),
-                                            topic.description()))
-                            .toList();
-            if (json) {
-                System.out.print(EventJson.lines(rows));
-            } else {
-                rows.forEach(row -> System.out.println(row.text()));
-            }
-        }
-        return 0;
-    }
-
     /**
-     * One line of {@code topics list}.
+     * One line of the listing.
      *
      * @param partitionCount 0 if the topic is missing
      */

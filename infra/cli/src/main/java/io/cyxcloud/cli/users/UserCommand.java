@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,11 +26,15 @@ import picocli.CommandLine.Spec;
 /** Manages the users of the S3 API. */
 @Command(
         name = "user",
-        description = "Manage users, their access keys, policies and groups.",
+        description = "List and manage users, their access keys, policies and groups.",
         subcommands = {UserKeyCommand.class, UserPolicyCommand.class, UserGroupCommand.class})
-@SuppressWarnings("NullAway.Init") // picocli sets the field
-public final class UserCommand {
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class UserCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
+    @Mixin private AdminOptions admin;
+
+    @Option(names = "--json", description = "Print one JSON object per line.")
+    private boolean json;
 
     @Command(
             name = "create",
@@ -88,13 +93,11 @@ public final class UserCommand {
         return 0;
     }
 
-    @Command(name = "list", description = "List the users.")
-    int list(
-            @Mixin AdminOptions admin,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws InterruptedException, IOException {
+    /** Lists the users. */
+    @Override
+    public Integer call() throws IOException, InterruptedException {
         List<UserApi.User> users = new ArrayList<>();
-        try (AdminClient client = admin.open("user list")) {
+        try (AdminClient client = admin.open("user")) {
             String after = null;
             do {
                 UserApi.UserPage page =

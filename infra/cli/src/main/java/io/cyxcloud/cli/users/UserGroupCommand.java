@@ -6,6 +6,7 @@ import io.cyxcloud.cli.options.AdminOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,10 +15,14 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Manages groups of users that share policies. */
-@Command(name = "group", description = "Manage groups of users that share policies.")
-@SuppressWarnings("NullAway.Init") // picocli sets the field
-public final class UserGroupCommand {
+@Command(name = "group", description = "List and manage groups of users that share policies.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class UserGroupCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
+    @Mixin private AdminOptions admin;
+
+    @Option(names = "--json", description = "Print one JSON object per line.")
+    private boolean json;
 
     /** The group name argument. */
     static final class GroupParameter {
@@ -44,11 +49,9 @@ public final class UserGroupCommand {
         return print("deleted group %s%n".formatted(group.name));
     }
 
-    @Command(name = "list", description = "List the groups and their members.")
-    int list(
-            @Mixin AdminOptions admin,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws InterruptedException, IOException {
+    /** Lists the groups and their members. */
+    @Override
+    public Integer call() throws IOException, InterruptedException {
         List<UserApi.Group> groups = admin.call(UserApi.LIST_GROUPS, None.VALUE).groups();
         return print(json ? UserReport.json(groups) : UserReport.table(groups));
     }

@@ -7,18 +7,31 @@ import io.cyxcloud.events.identity.AccessKeyStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Manages the access keys of users. */
-@Command(name = "key", description = "Manage access keys of users.")
-@SuppressWarnings("NullAway.Init") // picocli sets the field
-public final class UserKeyCommand {
+@Command(name = "key", description = "List and manage the access keys of users.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class UserKeyCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
+    @Mixin private AdminOptions admin;
+
+    @Parameters(
+            arity = "0..1", // picocli would otherwise require it before a subcommand too
+            paramLabel = "NAME",
+            description = "List this user's access keys.")
+    private @Nullable String listed;
+
+    @Option(names = "--json", description = "Print one JSON object per line.")
+    private boolean json;
 
     @Command(
             name = "create",
@@ -34,13 +47,13 @@ public final class UserKeyCommand {
         return 0;
     }
 
-    @Command(name = "list", description = "List a user's access keys.")
-    int list(
-            @Mixin AdminOptions admin,
-            @Parameters(paramLabel = "NAME", description = "User name.") String name,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws InterruptedException, IOException {
-        List<UserApi.Key> keys = admin.call(UserApi.LIST_KEYS, new UserApi.Name(name)).keys();
+    /** Lists a user's access keys. */
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (listed == null) {
+            throw new ParameterException(spec.commandLine(), "Missing required NAME or COMMAND");
+        }
+        List<UserApi.Key> keys = admin.call(UserApi.LIST_KEYS, new UserApi.Name(listed)).keys();
         Terminal.write(spec, json ? UserReport.json(keys) : UserReport.keys(keys));
         return 0;
     }

@@ -13,29 +13,38 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Manages policies. */
 @Command(
         name = "policy",
-        description = "Manage policies that grant access beyond a user's own buckets.")
-@SuppressWarnings("NullAway.Init") // picocli sets the field
-public final class UserPolicyCommand {
+        description = "List and manage policies that grant access beyond a user's own buckets.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class UserPolicyCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
+    @Mixin private AdminOptions admin;
+    @Mixin private KindOptions listedKind;
 
-    /** Arguments that select a user, group or role. */
-    static final class EntityParameter {
-        @Parameters(
-                index = "0",
-                paramLabel = "NAME",
-                description = "User name, or the name of a group or role.")
-        private String name = "";
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "NAME",
+            description =
+                    "List the policies of this user, group or role. Default: list all built-in and managed policies.")
+    private @Nullable String listed;
 
+    @Option(names = "--json", description = "Print one JSON object per line.")
+    private boolean json;
+
+    /** Options that say whether a name is a user, group or role. */
+    static final class KindOptions {
         @Option(names = "--group", description = "Treat NAME as a group.")
         private boolean group;
 
@@ -49,6 +58,32 @@ public final class UserPolicyCommand {
             return PolicyApi.of(
                     group ? EntityKind.GROUP : role ? EntityKind.ROLE : EntityKind.USER);
         }
+    }
+
+    /** Arguments that select a user, group or role. */
+    static final class EntityParameter {
+        @Parameters(
+                index = "0",
+                paramLabel = "NAME",
+                description = "User name, or the name of a group or role.")
+        private String name = "";
+
+        @Mixin private KindOptions kind = new KindOptions();
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (listed != null) {
+            List<PolicyApi.HeldPolicy> held =
+                    admin.call(listedKind.api().list(), new UserApi.Name(listed)).policies();
+            Terminal.write(spec, json ? UserReport.json(held) : UserReport.text(held));
+        } else if (listedKind.group || listedKind.role) {
+            throw new ParameterException(spec.commandLine(), "Missing required NAME");
+        } else {
+            List<PolicyApi.Policy> all = admin.call(PolicyApi.LIST, None.VALUE).policies();
+            Terminal.write(spec, json ? UserReport.json(all) : UserReport.catalog(all));
+        }
+        return 0;
     }
 
     @Command(name = "set", description = "Add or replace a policy of a user or group.")
@@ -65,7 +100,7 @@ public final class UserPolicyCommand {
             throws InterruptedException, IOException {
         var _ =
                 admin.call(
-                        target.api().put(), new PolicyApi.Inline(target.name, policy, read(file)));
+                        target.kind.api().put(), new PolicyApi.Inline(target.name, policy, read(file)));
         return report("set", policy, target);
     }
 
@@ -76,20 +111,8 @@ public final class UserPolicyCommand {
             @Parameters(index = "1", paramLabel = "POLICY", description = "Policy name.")
                     String policy)
             throws InterruptedException, IOException {
-        var _ = admin.call(target.api().delete(), new PolicyApi.Binding(target.name, policy));
+        var _ = admin.call(target.kind.api().delete(), new PolicyApi.Binding(target.name, policy));
         return report("deleted", policy, target);
-    }
-
-    @Command(name = "list", description = "Show the policies of a user or a group.")
-    int list(
-            @Mixin AdminOptions admin,
-            @Mixin EntityParameter target,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws InterruptedException, IOException {
-        List<PolicyApi.HeldPolicy> policies =
-                admin.call(target.api().list(), new UserApi.Name(target.name)).policies();
-        Terminal.write(spec, json ? UserReport.json(policies) : UserReport.text(policies));
-        return 0;
     }
 
     @Command(name = "attach", description = "Attach a built-in or managed policy.")
@@ -102,7 +125,7 @@ public final class UserPolicyCommand {
                             description = "Policy name, such as read-only or read-write:BUCKET.")
                     String policy)
             throws InterruptedException, IOException {
-        var _ = admin.call(target.api().attach(), new PolicyApi.Binding(target.name, policy));
+        var _ = admin.call(target.kind.api().attach(), new PolicyApi.Binding(target.name, policy));
         return report("attached", policy, target);
     }
 
@@ -116,18 +139,8 @@ public final class UserPolicyCommand {
                             description = "Policy name, such as read-only or read-write:BUCKET.")
                     String policy)
             throws InterruptedException, IOException {
-        var _ = admin.call(target.api().detach(), new PolicyApi.Binding(target.name, policy));
+        var _ = admin.call(target.kind.api().detach(), new PolicyApi.Binding(target.name, policy));
         return report("detached", policy, target);
-    }
-
-    @Command(name = "catalog", description = "List the built-in and managed policies.")
-    int catalog(
-            @Mixin AdminOptions admin,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws InterruptedException, IOException {
-        List<PolicyApi.Policy> policies = admin.call(PolicyApi.LIST, None.VALUE).policies();
-        Terminal.write(spec, json ? UserReport.json(policies) : UserReport.catalog(policies));
-        return 0;
     }
 
     @Command(

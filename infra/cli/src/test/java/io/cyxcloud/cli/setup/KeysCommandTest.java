@@ -87,7 +87,7 @@ class KeysCommandTest {
         FileKeyProvider after = FileKeyProvider.open(Path.of(file));
         after.unwrap(own).close();
         after.named("tenant", "").unwrap(named).close();
-        assertThat(run("keys", "list", "--key-file", file)).isZero();
+        assertThat(run("keys", "--key-file", file)).isZero();
         assertThat(run("keys", "disable", "--key-file", file, "nobody")).isEqualTo(1);
         assertThat(errors.toString()).contains("key nobody does not exist");
     }

@@ -105,12 +105,12 @@ class UserCommandTest {
                     {"user", "create"},
                     {"user", "delete"},
                     {"user", "key", "create"},
-                    {"user", "key", "list"},
+                    {"user", "key"},
                     {"user", "key", "disable"},
                     {"user", "key", "enable"},
                     {"user", "key", "delete"},
                     {"user", "policy", "set", "alice", "p"},
-                    {"user", "policy", "list"},
+                    {"user", "policy", "--group"},
                     {"user", "policy", "delete", "alice"},
                     {"user", "group", "create"},
                     {"user", "group", "add", "staff"},
@@ -121,8 +121,7 @@ class UserCommandTest {
         }
         assertThat(err.toString().lines().filter(line -> line.contains("Missing required")))
                 .hasSize(14);
-        assertThat(run("user", "key")).isEqualTo(2);
         assertThat(run("user", "--help")).isZero();
-        assertThat(out.toString()).contains("create", "list", "delete", "key");
+        assertThat(out.toString()).contains("create", "--json", "delete", "key");
     }
 }

@@ -167,7 +167,7 @@ class UserIT {
                 .atMost(PROPAGATION_TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> get(benS3) != null);
-        assertThat(ok("policy", "list", "ben").out()).startsWith("reads {\"Statement\":");
+        assertThat(ok("policy", "ben").out()).startsWith("reads {\"Statement\":");
         assertFails("delete them first", "delete", "ben");
         ok("policy", "delete", "ben", "reads");
         awaitAccessDenied(benS3);
@@ -179,7 +179,7 @@ class UserIT {
                 .atMost(PROPAGATION_TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> get(benS3) != null);
-        assertThat(ok("group", "list").out()).containsPattern("testers +1 +ben");
+        assertThat(ok("group").out()).containsPattern("testers +1 +ben");
         assertFails("has members", "group", "delete", "testers");
         ok("group", "remove", "testers", "ben");
         awaitAccessDenied(benS3);
@@ -231,20 +231,20 @@ class UserIT {
 
     /** Checks the output of the user commands and deletes a user. */
     private void commands(User ann) throws IOException {
-        assertThat(ok("list").out()).contains("ann").contains("ben");
-        JsonNode key = Json.MAPPER.readTree(ok("key", "list", "ann", "--json").out());
+        assertThat(ok().out()).contains("ann").contains("ben");
+        JsonNode key = Json.MAPPER.readTree(ok("key", "ann", "--json").out());
         assertThat(key.get("accessKey").asText()).isEqualTo(ann.accessKey());
         assertThat(key.get("status").asText()).isEqualTo("ACTIVE");
         assertFails("user ann already exists", "create", "ann");
         assertFails("delete them first", "delete", "ann");
         ok("key", "create", "ann");
         assertFails("which is the limit", "key", "create", "ann");
-        assertFails("cyxcloud user list", "key", "create", "carol");
-        for (String line : ok("key", "list", "ann", "--json").out().lines().toList()) {
+        assertFails("'cyxcloud user'", "key", "create", "carol");
+        for (String line : ok("key", "ann", "--json").out().lines().toList()) {
             ok("key", "delete", Json.MAPPER.readTree(line).get("accessKey").asText());
         }
         ok("delete", "ann");
-        assertFails("there is no user ann", "key", "list", "ann");
+        assertFails("there is no user ann", "key", "ann");
     }
 
     private User user(String name) throws IOException {

@@ -176,7 +176,7 @@ class ErasedDataIT {
         put("late", 5_000).join();
         Disk old = cluster.disks().getLast();
         Path away = Files.move(old.root(), directory.resolve("replaced"));
-        await().atMost(TIMEOUT).until(() -> cyxcloud("machine", "list").contains("replaced"));
+        await().atMost(TIMEOUT).until(() -> cyxcloud("machine").contains("replaced"));
         cluster.awaitHealthy(4);
 
         cyxcloud("object", "purge", BUCKET, "late", "--yes", "--now");

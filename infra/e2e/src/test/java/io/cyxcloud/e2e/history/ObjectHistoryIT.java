@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
-/** Tests {@code cyxcloud object show} and {@code cyxcloud object history}. */
+/** Tests {@code cyxcloud object} and {@code cyxcloud object history}. */
 @ExtendWith(SharedCluster.class)
 class ObjectHistoryIT {
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
@@ -47,7 +47,7 @@ class ObjectHistoryIT {
         assertThat(json.required("chunks").path(0).required("shards")).hasSize(14);
         assertThat(show(key, "--version", newestVersion(history(key)))).isEqualTo(show(key));
         s3.deleteObject(b -> b.bucket(bucket).key(key)).join();
-        assertThat(Commands.output(1, "object", "show", bucket, key, "--data", data))
+        assertThat(Commands.output(1, "object", bucket, key, "--data", data))
                 .contains("there is no looked/at");
         assertThat(Commands.output(1, "object", "history", bucket, "never", "--data", data))
                 .contains("no events for never");
@@ -73,17 +73,17 @@ class ObjectHistoryIT {
     }
 
     private String show(String key, String... options) {
-        return runCommand("show", key, options);
+        return runCommand(Stream.of("object"), key, options);
     }
 
     private String history(String key, String... options) {
-        return runCommand("history", key, options);
+        return runCommand(Stream.of("object", "history"), key, options);
     }
 
-    private String runCommand(String subcommand, String key, String... options) {
+    private String runCommand(Stream<String> command, String key, String... options) {
         return Commands.output(
                 Stream.concat(
-                                Stream.of("object", subcommand, bucket, key, "--data", data),
+                                Stream.concat(command, Stream.of(bucket, key, "--data", data)),
                                 Stream.of(options))
                         .toArray(String[]::new));
     }

@@ -277,7 +277,7 @@ class CheckpointIT {
         assertThat(backup.checkpoints()).hasSize(2);
         assertThat(
                         Json.MAPPER
-                                .readTree(command("log", "status", "--json"))
+                                .readTree(command("log", "--json"))
                                 .required("purgedBeforeMs")
                                 .asLong())
                 .isGreaterThanOrEqualTo(startMs);

@@ -77,7 +77,7 @@ class ForeignRecordsAndClockIT {
                             Topics.PLACEMENTS));
             foreign = producer.written();
             assertThat(objects.keys()).contains("before");
-            assertThat(cli(0, "user", "list")).doesNotContain("unavailable");
+            assertThat(cli(0, "user")).doesNotContain("unavailable");
             objects.put("after", SIZE);
             await().atMost(WAIT_MAX)
                     .untilAsserted(() ->

@@ -92,7 +92,7 @@ class SeparateRolesIT {
         ChunkEventLog chunkEvents = new ChunkEventLog(cluster);
         chunkEvents.await(
                 chunkEvents.placed("GEO"), "fully redundant", ChunkComplete.class::isInstance);
-        assertThat(operator.machine("disks")).isEqualTo(0);
+        assertThat(operator.machine("--disks")).isEqualTo(0);
         assertThat(operator.output()).containsPattern("dc1-n1 +offline");
     }
 

@@ -214,7 +214,7 @@ class JobsIT {
 
     @Test
     void aRestoreEndsWithItsCallersKey() {
-        assertThat(command("list", revokedRestore)).contains("failed", "key is no longer valid");
+        assertThat(command(revokedRestore)).contains("failed", "key is no longer valid");
     }
 
     @Test

@@ -45,8 +45,8 @@ class RemoteAdminIT {
     @Test
     void inspectsAndChangesTheCluster() throws Exception {
         String node = cluster.nodeNames().getFirst();
-        assertThat(run(root, 0, "machine", "disks")).contains(cluster.nodeNames());
-        assertThat(run(root, 0, "machine", "disks", node)).contains(node);
+        assertThat(run(root, 0, "machine", "--disks")).contains(cluster.nodeNames());
+        assertThat(run(root, 0, "machine", node)).contains(node);
         var _ = run(root, 0, "rebalance", "--pause");
         try {
             eventually(() -> assertThat(run(root, 0, "rebalance")).contains("is paused"));
@@ -121,7 +121,7 @@ class RemoteAdminIT {
         eventually(() -> run(user, 0, "bucket", "quota", bucket, "--objects", "7"));
         assertThat(run(user, 0, "bucket", "quota", bucket))
                 .contains("any size and 7 objects", "2000000 bytes");
-        assertThat(run(user, 0, "object", "show", bucket, "k")).contains("of 14 shards");
+        assertThat(run(user, 0, "object", bucket, "k")).contains("of 14 shards");
         assertThat(run(user, 1, "bucket", "quota", other, "--objects", "7"))
                 .contains("admin:SetBucketQuota");
         assertThat(run(user, 1, "object", "history", other, "hidden"))

@@ -102,7 +102,7 @@ class StateLossIT {
                     assertThat(objects.get(key))
                             .as(key)
                             .isEqualTo(TestBucketClient.content(key, size)));
-            assertThat(users(data, "key", "list", "alice")).containsPattern("[A-Z2-7]{20} +active");
+            assertThat(users(data, "key", "alice")).containsPattern("[A-Z2-7]{20} +active");
             objects.put("afterwards", 70_000);
             assertThat(objects.keys()).contains("afterwards").hasSize(61);
             written.put("afterwards", 70_000);

@@ -76,7 +76,7 @@ public final class CheckpointClient implements AutoCloseable {
             }
         }
         throw new OperatorException(
-                "the checkpoint did not finish within %d s: %s. The request stays in effect; see 'cyxcloud log status'"
+                "the checkpoint did not finish within %d s: %s. The request stays in effect; see 'cyxcloud log'"
                         .formatted(timeout.toSeconds(), reason));
     }
 

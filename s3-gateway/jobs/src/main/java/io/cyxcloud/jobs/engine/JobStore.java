@@ -106,7 +106,7 @@ public record JobStore(Metadata metadata) {
     public static void requireEnded(JobRow job) {
         if (!job.state().hasEnded()) {
             throw new OperatorException(
-                    "the job %s has not ended; see 'cyxcloud job list', and wait or cancel it"
+                    "the job %s has not ended; see 'cyxcloud job', and wait or cancel it"
                             .formatted(job.id()));
         }
     }

@@ -56,7 +56,7 @@ final class AdminCommandDecider {
         }
         if (found.isEmpty()) {
             return rejected(
-                    "there is no disk %s; run 'cyxcloud machine disks' to see the members"
+                    "there is no disk %s; run 'cyxcloud machine --disks' to see the members"
                             .formatted(command.node()));
         }
         NodeInfo node = found.get();
@@ -126,7 +126,7 @@ final class AdminCommandDecider {
         }
         if (!successor.health().acceptsShards()) {
             return rejected(
-                    "%s does not accept shards; run 'cyxcloud machine disks %s' for the reason"
+                    "%s does not accept shards; run 'cyxcloud machine %s' for the reason"
                             .formatted(successor.id(), successor.id()));
         }
         return switch (node.health()) {

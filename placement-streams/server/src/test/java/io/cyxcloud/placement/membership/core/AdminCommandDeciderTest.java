@@ -353,7 +353,7 @@ class AdminCommandDeciderTest {
 
     @Test
     void rejectsDrainOfUnknownOrUnresponsiveNode() {
-        assertRejected(drain(node(99)), "no disk n99", "machine disks");
+        assertRejected(drain(node(99)), "no disk n99", "machine --disks");
         silent.add(N0);
         var _ = advance(10_000);
         assertRejected(drain(N0), "is not responding", "machine remove n0");
@@ -459,7 +459,7 @@ class AdminCommandDeciderTest {
     void rejectsUnsuitableSuccessor() {
         assertRejected(replace(N0, node(99)), "no disk n99");
         assertRejected(replace(N0, N0), "no disk n0 to replace");
-        assertRejected(replace(node(99), N0), "no disk n99", "machine disks");
+        assertRejected(replace(node(99), N0), "no disk n99", "machine --disks");
         var _ = maintain(node(1), 60_000);
         assertRejected(replace(N0, node(1)), "n1 does not accept shards");
         assertRejected(replace(node(1), N0), "n1 is in maintenance");
