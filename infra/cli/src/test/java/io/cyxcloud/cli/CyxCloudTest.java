@@ -128,6 +128,8 @@ class CyxCloudTest {
                                 "role janitor"))
                 .allMatch(line -> run(line.split(" ", -1)) == 2);
         assertThat(run("machine", "drain", "m1-d1", "--to", "m1-d2")).isEqualTo(1);
+        assertThat(run("machine", "drain", "m1", "--cancel", "--no-wait")).isEqualTo(1);
+        assertThat(err.toString()).contains("--cancel cannot be combined");
         assertThat(err.toString())
                 .contains("--ack cannot be combined with RECORD", "only to separate roles");
     }

@@ -151,7 +151,7 @@ public final class MachineCommand implements Callable<Integer> {
             description = "Move the shards and log replicas of a machine or disk to the others.",
             footer =
                     "Ctrl-C stops the progress display, not the drain. Run the command again to"
-                            + " follow it, or 'cyxcloud machine cancel-drain' to cancel it.")
+                            + " follow it, or with --cancel to cancel it.")
     int drain(
             @Mixin AdminOptions options,
             @Parameters(paramLabel = "NAME", description = NAME) String name,
@@ -169,8 +169,19 @@ public final class MachineCommand implements Callable<Integer> {
                                     "Separate roles: replace the disk, even a failed one, with this running one. The old disk is removed once it is offline and stopped.")
                     @Nullable String successor,
             @Option(names = "--no-wait", description = "Return as soon as the drain has started.")
-                    boolean noWait)
+                    boolean noWait,
+            @Option(
+                            names = "--cancel",
+                            description = "Return a draining or drained machine or disk to service.")
+                    boolean cancel)
             throws IOException, InterruptedException {
+        if (cancel) {
+            if (unused != null || successor != null || noWait) {
+                throw new OperatorException(
+                        "--cancel cannot be combined with --unused, --to or --no-wait");
+            }
+            return cancelDrain(options, name);
+        }
         boolean isOfServer = DiskName.isOfServer(name);
         if (isOfServer && successor != null) {
             throw new OperatorException(
@@ -215,10 +226,7 @@ public final class MachineCommand implements Callable<Integer> {
         return 0;
     }
 
-    @Command(name = "cancel-drain", description = "Return a machine or disk to service.")
-    int cancelDrain(
-            @Mixin AdminOptions options,
-            @Parameters(paramLabel = "NAME", description = NAME) String name)
+    private int cancelDrain(AdminOptions options, String name)
             throws IOException, InterruptedException {
         var _ =
                 DiskName.isOfServer(name)

@@ -173,7 +173,7 @@ final class AdminCommandDecider {
             ClusterMap map, NodeInfo node, StartMaintenance command, long nowMs) {
         if (node.isDraining() || node.hasAdminState(AdminStateKind.OFFLINE)) {
             return rejected(
-                    "%s is draining or offline; run 'cyxcloud machine cancel-drain %s' first"
+                    "%s is draining or offline; run 'cyxcloud machine drain --cancel %s' first"
                             .formatted(node.id(), node.id()));
         }
         if (node.health() == NodeHealth.FAILED) {
