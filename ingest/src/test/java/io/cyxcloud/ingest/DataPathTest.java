@@ -521,7 +521,7 @@ class DataPathTest {
                 .isInstanceOfSatisfying(
                         IngestException.class,
                         e -> assertThat(e.kind()).isEqualTo(IngestException.Kind.STORAGE_FULL))
-                .hasMessageContainingAll("disks are full", "cyxcloud history trim");
+                .hasMessageContainingAll("disks are full", "cyxcloud trim-history");
         assertThat(List.copyOf(cluster.placements))
                 .hasAtLeastOneElementOfType(StreamAbandoned.class);
     }

@@ -20,9 +20,9 @@ import io.cyxcloud.cli.nodes.MachineCommand;
 import io.cyxcloud.cli.nodes.RebalanceCommand;
 import io.cyxcloud.cli.nodes.StoreCommand;
 import io.cyxcloud.cli.objects.BucketsCommand;
-import io.cyxcloud.cli.objects.HistoryCommand;
 import io.cyxcloud.cli.objects.ObjectsCommand;
 import io.cyxcloud.cli.objects.PurgesCommand;
+import io.cyxcloud.cli.objects.TrimHistoryCommand;
 import io.cyxcloud.cli.recovery.RecoverCommand;
 import io.cyxcloud.cli.recovery.SalvageCommand;
 import io.cyxcloud.cli.recovery.VerifyCommand;
@@ -103,7 +103,7 @@ public final class CyxCloud {
                     BucketsCommand.class,
                     InitCommand.class,
                     ObjectsCommand.class,
-                    HistoryCommand.class,
+                    TrimHistoryCommand.class,
                     PurgesCommand.class,
                     ListCommand.class,
                     MakeBucketCommand.class,

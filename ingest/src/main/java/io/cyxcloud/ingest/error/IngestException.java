@@ -49,8 +49,8 @@ public final class IngestException extends RuntimeException {
         return new IngestException(
                 Kind.STORAGE_FULL,
                 "The cluster's disks are full: %d of them have no space.".formatted(fullCount)
-                        + " Reads and deletes still work. Delete objects and run 'cyxcloud history"
-                        + " trim' to free their space now, or add capacity.");
+                        + " Reads and deletes still work. Delete objects and run 'cyxcloud"
+                        + " trim-history' to free their space now, or add capacity.");
     }
 
     public Kind kind() {

@@ -150,7 +150,7 @@ final class RetiredKeys {
                             id,
                             needs.historyCount(),
                             "history rows",
-                            "wait for the history window, or run 'cyxcloud history trim'");
+                            "wait for the history window, or run 'cyxcloud trim-history'");
                 });
         if (!reasons.isEmpty()) {
             throw new OperatorException(

@@ -31,7 +31,7 @@ final class FullCluster {
                         keys.add(prefix + keys.size());
                     }
                 });
-        assertFull(rejection, "cyxcloud history trim");
+        assertFull(rejection, "cyxcloud trim-history");
         return keys;
     }
 

@@ -118,7 +118,7 @@ final class FullFileSystemIT {
                 "status reports full disks",
                 () ->
                         assertThat(run(cluster, "status"))
-                                .contains("disks are full", "history trim"));
+                                .contains("disks are full", "trim-history"));
         assertFull(TestBucketClient.rejection(() -> objects.put("small", 10)), "disks are full");
         return keys;
     }
@@ -147,10 +147,10 @@ final class FullFileSystemIT {
             objects.delete(keys.removeFirst());
         }
         assertFull(TestBucketClient.rejection(() -> objects.put("new", SIZE)), "full");
-        assertThat(run(cluster, "history", "trim", "--keep", "0s")).contains("--yes");
+        assertThat(run(cluster, "trim-history", "--keep", "0s")).contains("--yes");
         readPast.run();
 
-        assertThat(run(cluster, "history", "trim", "--keep", "0s", "--yes"))
+        assertThat(run(cluster, "trim-history", "--keep", "0s", "--yes"))
                 .contains("history now starts at", "MiB freed, 0 of 14 disks full");
 
         assertThat(TestBucketClient.rejection(readPast).statusCode()).isEqualTo(400);

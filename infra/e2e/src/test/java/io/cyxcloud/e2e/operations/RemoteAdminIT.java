@@ -60,7 +60,7 @@ class RemoteAdminIT {
                                             .toString())
                             .contains("pauseRebalance", ":root"));
         }
-        assertThat(run(root, 0, "history", "trim", "--keep", "30d", "--yes", "--no-wait"))
+        assertThat(run(root, 0, "trim-history", "--keep", "30d", "--yes", "--no-wait"))
                 .contains("history now starts at");
         assertThat(run(root, 1, "purges", "--forget", "nothing"))
                 .contains("no metadata instance is named nothing");
@@ -128,7 +128,7 @@ class RemoteAdminIT {
                 .contains("admin:ListObjectEvents");
         assertThat(run(user, 1, "object", "purge", other, "hidden", "--yes"))
                 .contains("admin:PurgeObject");
-        assertThat(run(user, 1, "history", "trim", "--keep", "30d", "--yes"))
+        assertThat(run(user, 1, "trim-history", "--keep", "30d", "--yes"))
                 .contains("admin:TrimHistory");
         assertThat(run(user, 1, "object", "purge", bucket, "k", "--yes", "--now"))
                 .contains("admin:CompletePurges");

@@ -71,7 +71,7 @@ public record BrokerDisk(
     /** Returns the advice for an operator whose disk is low. */
     public static String remedy() {
         return "free space on that file system or grow it; if shards share it, delete"
-                + " objects and run 'cyxcloud history trim'";
+                + " objects and run 'cyxcloud trim-history'";
     }
 
     /** Returns an alert if the disk is low or full. */

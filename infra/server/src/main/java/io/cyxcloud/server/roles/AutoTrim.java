@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@code history.autoTrimPercent}. While the nodes are nearly full, it appends the same
- * command as {@code cyxcloud history trim}. Every placement instance runs it, because duplicate
+ * command as {@code cyxcloud trim-history}. Every placement instance runs it, because duplicate
  * trims are harmless. Runs on its own thread.
  */
 final class AutoTrim implements AutoCloseable {

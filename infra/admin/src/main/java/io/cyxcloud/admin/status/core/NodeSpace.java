@@ -30,7 +30,7 @@ public record NodeSpace(List<Heartbeat> heartbeats) {
             return Optional.empty();
         }
         String message =
-                "%d of %d disks are full: delete objects and run 'cyxcloud history trim'"
+                "%d of %d disks are full: delete objects and run 'cyxcloud trim-history'"
                                 .formatted(fullCount, map.nodes().size())
                         + " to free their space now, or add capacity";
         return Optional.of(new Alert(AlertKind.NODE_DISKS_FULL, false, message));

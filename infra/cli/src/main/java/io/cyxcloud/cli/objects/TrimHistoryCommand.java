@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,13 +18,23 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Manages the cluster's history window. */
+/** Trims the cluster's history window. */
 @Command(
-        name = "history",
-        description = "Trim the history of deleted objects to free disk space.",
-        synopsisSubcommandLabel = "COMMAND")
-@SuppressWarnings("NullAway.Init") // picocli sets the field
-public final class HistoryCommand {
+        name = "trim-history",
+        description = "Discard history now, and free the space of deleted objects.",
+        footer = {
+            "Objects that were deleted or overwritten more than --keep ago can no longer be"
+                    + " read as of an earlier time, or restored. This cannot be undone. Current"
+                    + " objects, the versions in versioned buckets, locked versions and uploads in"
+                    + " progress are not affected.",
+            "History then accumulates again, up to history.window. Ctrl-C stops the progress"
+                    + " display, not the trim.",
+            "Examples:",
+            "  cyxcloud trim-history --keep 1h",
+            "  cyxcloud trim-history --keep 0s --yes"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class TrimHistoryCommand implements Callable<Integer> {
     private static final Duration POLL = Duration.ofSeconds(1);
 
     /** Longer than a node needs to compact one segment, during which its usage does not fall. */
@@ -32,41 +43,32 @@ public final class HistoryCommand {
     private static final double MIB = 1 << 20;
 
     @Spec private CommandSpec spec;
+    @Mixin private AdminOptions admin;
 
-    @Command(
-            name = "trim",
-            description = "Discard history now, and free the space of deleted objects.",
-            footer = {
-                "Objects that were deleted or overwritten more than --keep ago can no longer be"
-                        + " read as of an earlier time, or restored. This cannot be undone. Current"
-                        + " objects, the versions in versioned buckets, locked versions and uploads in"
-                        + " progress are not affected.",
-                "History then accumulates again, up to history.window. Ctrl-C stops the progress"
-                        + " display, not the trim.",
-                "Examples:",
-                "  cyxcloud history trim --keep 1h",
-                "  cyxcloud history trim --keep 0s --yes"
-            })
-    int trim(
-            @Mixin AdminOptions admin,
-            @Option(
-                            names = "--keep",
-                            paramLabel = "TIME",
-                            required = true,
-                            description = "Most recent history to keep, such as 0s, 30m or 1d.")
-                    String keepText,
-            @Option(
-                            names = "--by",
-                            paramLabel = "WHO",
-                            description = "Requester and reason, recorded in the log.")
-                    @Nullable String by,
-            @Option(names = "--yes", description = "Do not prompt for confirmation.") boolean yes,
-            @Option(names = "--no-wait", description = "Do not wait for the space to be freed.")
-                    boolean noWait)
-            throws IOException, InterruptedException {
+    @Option(
+            names = "--keep",
+            paramLabel = "TIME",
+            required = true,
+            description = "Most recent history to keep, such as 0s, 30m or 1d.")
+    private String keepText;
+
+    @Option(
+            names = "--by",
+            paramLabel = "WHO",
+            description = "Requester and reason, recorded in the log.")
+    private @Nullable String by;
+
+    @Option(names = "--yes", description = "Do not prompt for confirmation.")
+    private boolean yes;
+
+    @Option(names = "--no-wait", description = "Do not wait for the space to be freed.")
+    private boolean noWait;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
         HistoryApi.Trim request = new HistoryApi.Trim(keepText, by);
         var _ = request.duration();
-        try (AdminClient client = admin.open("history")) {
+        try (AdminClient client = admin.open("trim-history")) {
             // These fail before the prompt if metadata is unavailable or the caller is denied.
             var _ = client.call(HistoryApi.WINDOW, None.VALUE);
             HistoryApi.Space before = client.call(HistoryApi.SPACE, None.VALUE);
