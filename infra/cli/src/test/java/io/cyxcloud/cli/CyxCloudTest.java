@@ -178,7 +178,7 @@ class CyxCloudTest {
     @Test
     void listsCertificatesAsTextAndJson(@TempDir Path directory) {
         String pki = directory.resolve("pki").toString();
-        assertThat(run("pki", "init", "--dir", pki)).isZero();
+        assertThat(run("init", "--dir", directory.toString())).isZero();
         assertThat(run("pki", "issue", "--dir", pki, "--role", "disk", "--name", "n1")).isZero();
         assertThat(run("pki", "--dir", pki)).isZero();
         assertThat(out.toString()).containsPattern("valid +20.* cyx://disk/n1");

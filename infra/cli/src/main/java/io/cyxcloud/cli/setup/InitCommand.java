@@ -11,15 +11,15 @@ import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
 
 /**
  * {@code cyxcloud init}: generates the files that a cluster's processes need before they first
@@ -49,27 +49,26 @@ public final class InitCommand implements Callable<Integer> {
     boolean json;
 
     @Parameters(
-            arity = "1..*",
+            arity = "0..*",
             paramLabel = "ROLE:NAME",
-            converter = IdentityConverter.class,
             description =
                     "Processes to issue certificates for. ROLE is one of 'cyxcloud role', such as broker, disk or gateway, or operator for CLI commands. NAME is the host name; for a disk it is also the disk.id.")
-    List<PeerIdentity> identities;
+    List<String> processes = new ArrayList<>();
 
-    /** Parses an identity such as {@code disk:dc1-n1}. */
-    static final class IdentityConverter implements ITypeConverter<PeerIdentity> {
-        @Override
-        public PeerIdentity convert(String text) {
-            int colon = text.indexOf(':');
-            if (colon < 0) {
-                throw new TypeConversionException("'" + text + "': expected ROLE:NAME");
-            }
-            try {
-                return new PeerIdentity(
-                        PeerRole.parse(text.substring(0, colon)), text.substring(colon + 1));
-            } catch (IllegalArgumentException e) {
-                throw new TypeConversionException(String.valueOf(e.getMessage()));
-            }
+    /**
+     * Parses an identity such as {@code disk:dc1-n1}. It is not a converter, because picocli drops
+     * a converter's message for an optional parameter.
+     */
+    private PeerIdentity parse(String text) {
+        int colon = text.indexOf(':');
+        if (colon < 0) {
+            throw new ParameterException(spec.commandLine(), "'" + text + "': expected ROLE:NAME");
+        }
+        try {
+            return new PeerIdentity(
+                    PeerRole.parse(text.substring(0, colon)), text.substring(colon + 1));
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -90,6 +89,7 @@ public final class InitCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        List<PeerIdentity> identities = processes.stream().map(this::parse).toList();
         PrintWriter out = spec.commandLine().getOut();
         SecretsDirectory secrets = new SecretsDirectory(dir);
         CertificateAuthority authority = secrets.createMissing(RootCredentials::random);

@@ -11,7 +11,6 @@ import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -77,17 +76,6 @@ public final class PkiCommand implements Callable<Integer> {
         PeerIdentity identity() {
             return identityOf(role, name);
         }
-    }
-
-    @Command(name = "init", description = "Create a certificate authority.")
-    int init(@Mixin AuthorityOptions authority) throws IOException {
-        Path directory =
-                authority.dir == null ? authority.server.data().resolve("pki") : authority.dir;
-        CertificateAuthority.create(directory, Clock.systemUTC());
-        out().println(
-                        "created a CA in %s; store %s safely"
-                                .formatted(directory, directory.resolve("ca.key")));
-        return 0;
     }
 
     @Command(name = "issue", description = "Issue a certificate to a process of the cluster.")

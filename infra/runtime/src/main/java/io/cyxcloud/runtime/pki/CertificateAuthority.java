@@ -94,8 +94,8 @@ public final class CertificateAuthority {
         if (!Files.exists(keyFile(directory))) {
             throw new OperatorException(
                     directory
-                            + " contains no certificate authority; create one with 'cyxcloud pki"
-                            + " init'");
+                            + " contains no certificate authority; 'cyxcloud init --dir DIR' creates"
+                            + " one in DIR/pki");
         }
         return new CertificateAuthority(
                 directory,

@@ -67,7 +67,7 @@ class CertificateAuthorityTest {
                 .isInstanceOf(OperatorException.class);
         assertThatThrownBy(() -> CertificateAuthority.open(directory, Clock.systemUTC()))
                 .isInstanceOf(OperatorException.class)
-                .hasMessageContaining("pki init");
+                .hasMessageContaining("cyxcloud init");
     }
 
     @Test
