@@ -85,7 +85,7 @@ final class KeyLine {
                             + " passphrase");
         }
         if (!locked && passphrase != null) {
-            throw failure(file + " is not locked: run `cyxcloud keys lock` to lock it");
+            throw failure(file + " is not locked: run `cyxcloud keys passphrase` to lock it");
         }
         return DataKey.owning(
                 passphrase == null ? readUnlocked(file, fields) : unlock(file, fields, passphrase));

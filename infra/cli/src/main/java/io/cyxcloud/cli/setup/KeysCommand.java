@@ -189,19 +189,30 @@ public final class KeysCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "lock",
+            name = "passphrase",
             description =
-                    "Lock the key file with a passphrase (Argon2id), or change its passphrase. The"
+                    "Set, change or remove the passphrase that locks the key file (Argon2id). The"
                             + " keys do not change.")
-    int lock(
+    int passphrase(
             @Mixin KeyFileOptions.Offline key,
             @Option(
-                            names = "--passphrase",
+                            names = "--new",
                             paramLabel = "FILE",
-                            required = true,
                             description =
                                     "File that contains the new passphrase. Must have mode 600.")
-                    Path next)
+                    @Nullable Path next,
+            @Option(
+                            names = "--remove",
+                            description = "Remove it. The key file then holds the keys unencrypted.")
+                    boolean remove)
+            throws IOException, InterruptedException {
+        if (remove == (next != null)) {
+            throw new OperatorException("give either --new or --remove");
+        }
+        return next == null ? unlock(key) : lock(key, next);
+    }
+
+    private static int lock(KeyFileOptions key, Path next)
             throws IOException, InterruptedException {
         var _ =
                 key.open(currentPassphrase -> {
@@ -234,7 +245,7 @@ public final class KeysCommand implements Callable<Integer> {
                 "Example:",
                 "  cyxcloud keys transit --engine https://vault:8200/v1/transit --name cyxcloud"
                         + " --token /run/vault/token --to passphrase",
-                "  cyxcloud keys lock --passphrase passphrase"
+                "  cyxcloud keys passphrase --new passphrase"
             })
     int transit(
             @Option(
@@ -278,10 +289,7 @@ public final class KeysCommand implements Callable<Integer> {
         return 0;
     }
 
-    @Command(
-            name = "unlock",
-            description = "Remove the passphrase. The key file then holds the keys unencrypted.")
-    int unlock(@Mixin KeyFileOptions.Offline key) throws IOException, InterruptedException {
+    private static int unlock(KeyFileOptions key) throws IOException, InterruptedException {
         var _ =
                 key.open(currentPassphrase -> {
                     if (currentPassphrase == null) {

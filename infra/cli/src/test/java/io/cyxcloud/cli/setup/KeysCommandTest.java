@@ -39,15 +39,17 @@ class KeysCommandTest {
         WrappedKey wrapped = FileKeyProvider.open(file).wrap(DataKey.generate());
         Path passphrase = secret("passphrase", "a passphrase of some length\n");
         String[] lock = {
-            "keys", "lock", "--key-file", file.toString(), "--passphrase", passphrase.toString()
+            "keys", "passphrase", "--key-file", file.toString(), "--new", passphrase.toString()
         };
         assertThat(run(lock)).as(errors.toString()).isZero();
         FileKeyProvider.open(file, passphrase).unwrap(wrapped).close();
         assertThat(run(lock)).isEqualTo(1);
         assertThat(errors.toString()).contains("is locked");
         String[] unlock = {
-            "keys", "unlock", "--key-file", file.toString(), "--current", passphrase.toString()
+            "keys", "passphrase", "--remove", "--key-file", file.toString(), "--current", passphrase.toString()
         };
+        assertThat(run("keys", "passphrase", "--key-file", file.toString())).isEqualTo(1);
+        assertThat(errors.toString()).contains("either --new or --remove");
         assertThat(run(unlock)).as(errors.toString()).isZero();
         FileKeyProvider.open(file).unwrap(wrapped).close();
     }
@@ -58,7 +60,7 @@ class KeysCommandTest {
         String file = directory.resolve("master.key").toString();
         FileKeyProvider.open(Path.of(file));
         String passphrase = secret("passphrase", "a passphrase of some length").toString();
-        assertThat(run("keys", "lock", "--key-file", file, "--passphrase", passphrase)).isZero();
+        assertThat(run("keys", "passphrase", "--key-file", file, "--new", passphrase)).isZero();
         String[] opened = {"--key-file", file, "--current", passphrase};
         assertThat(run(keys("create", opened, "tenant"))).as(errors.toString()).isZero();
         assertThat(run(keys("rotate", opened))).isZero();
@@ -105,10 +107,10 @@ class KeysCommandTest {
         assertThat(
                         run(
                                 "keys",
-                                "lock",
+                                "passphrase",
                                 "--key-file",
                                 file.toString(),
-                                "--passphrase",
+                                "--new",
                                 passphrase.toString()))
                 .isEqualTo(1);
         assertThat(errors.toString()).contains("does not exist").hasLineCount(1);
@@ -117,7 +119,7 @@ class KeysCommandTest {
         assertThat(
                         run(
                                 "keys",
-                                "unlock",
+                                "passphrase", "--remove",
                                 "--key-file",
                                 file.toString(),
                                 "--current",
