@@ -69,7 +69,7 @@ public final class KeysCommand implements Callable<Integer> {
             System.out.print(EventJson.lines(keys));
             return 0;
         }
-        System.out.printf("%-40s %8s  %-24s %s%n", "KEY", "VERSIONS", "NEWEST SINCE", "STATE");
+        System.out.printf("%-40s %8s  %-24s %s%n", "KEY", "VERSIONS", "NEWEST SINCE", "STATUS");
         for (KeyApi.Key summary : keys) {
             System.out.printf(
                     "%-40s %8d  %-24s %s%n",
@@ -168,23 +168,28 @@ public final class KeysCommand implements Callable<Integer> {
         }
     }
 
-    @Command(
-            name = "disable",
-            description =
-                    "Disable a key. Objects that it protects cannot be read or written until it is"
-                            + " enabled again.")
-    int disable(@Mixin KeyFileOptions.Online key, @Parameters(paramLabel = "NAME") String name)
-            throws IOException, InterruptedException {
-        key.change(KeyApi.DISABLE, name, keys -> keys.enable(name, false));
-        System.out.println("disabled " + name);
-        return 0;
+    /** The status of a key, as the list shows it. */
+    enum Status {
+        ENABLED,
+        DISABLED
     }
 
-    @Command(name = "enable", description = "Enable a disabled key.")
-    int enable(@Mixin KeyFileOptions.Online key, @Parameters(paramLabel = "NAME") String name)
+    @Command(name = "update", description = "Disable or enable a key.")
+    int update(
+            @Mixin KeyFileOptions.Online key,
+            @Parameters(paramLabel = "NAME") String name,
+            @Option(
+                            names = "--status",
+                            paramLabel = "STATUS",
+                            required = true,
+                            description =
+                                    "enabled or disabled. The objects of a disabled key cannot be read or written.")
+                    Status status)
             throws IOException, InterruptedException {
-        key.change(KeyApi.ENABLE, name, keys -> keys.enable(name, true));
-        System.out.println("enabled " + name);
+        boolean enabled = status == Status.ENABLED;
+        key.change(
+                enabled ? KeyApi.ENABLE : KeyApi.DISABLE, name, keys -> keys.enable(name, enabled));
+        System.out.println((enabled ? "enabled " : "disabled ") + name);
         return 0;
     }
 

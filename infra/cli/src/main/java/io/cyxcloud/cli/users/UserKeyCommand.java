@@ -58,28 +58,22 @@ public final class UserKeyCommand implements Callable<Integer> {
         return 0;
     }
 
-    @Command(
-            name = "disable",
-            description = "Disable an access key. Requests signed with it are rejected.")
-    int disable(@Mixin AdminOptions admin, @Mixin KeyParameter key)
+    @Command(name = "update", description = "Deactivate or activate an access key.")
+    int update(
+            @Mixin AdminOptions admin,
+            @Mixin KeyParameter key,
+            @Option(
+                            names = "--status",
+                            paramLabel = "STATUS",
+                            required = true,
+                            description =
+                                    "active or inactive. Requests signed with an inactive key are rejected.")
+                    AccessKeyStatus status)
             throws InterruptedException, IOException {
         return report(
-                "disabled",
+                status == AccessKeyStatus.ACTIVE ? "activated" : "deactivated",
                 key,
-                admin.call(
-                        UserApi.UPDATE_KEY,
-                        new UserApi.KeyChange(key.accessKey, AccessKeyStatus.INACTIVE)));
-    }
-
-    @Command(name = "enable", description = "Enable a disabled access key.")
-    int enable(@Mixin AdminOptions admin, @Mixin KeyParameter key)
-            throws InterruptedException, IOException {
-        return report(
-                "enabled",
-                key,
-                admin.call(
-                        UserApi.UPDATE_KEY,
-                        new UserApi.KeyChange(key.accessKey, AccessKeyStatus.ACTIVE)));
+                admin.call(UserApi.UPDATE_KEY, new UserApi.KeyChange(key.accessKey, status)));
     }
 
     @Command(name = "delete", description = "Permanently delete an access key.")

@@ -90,7 +90,7 @@ class KeysCommandTest {
         after.unwrap(own).close();
         after.named("tenant", "").unwrap(named).close();
         assertThat(run("keys", "--key-file", file)).isZero();
-        assertThat(run("keys", "disable", "--key-file", file, "nobody")).isEqualTo(1);
+        assertThat(run("keys", "update", "--status=disabled", "--key-file", file, "nobody")).isEqualTo(1);
         assertThat(errors.toString()).contains("key nobody does not exist");
     }
 

@@ -89,11 +89,11 @@ class UserIT {
             quotas(annS3);
             policies(benS3);
             iam(cluster.credentials());
-            ok("key", "disable", ann.accessKey());
+            ok("key", "update", ann.accessKey(), "--status=inactive");
             Awaitility.await()
                     .atMost(PROPAGATION_TIMEOUT)
                     .untilAsserted(() -> assertRejected("InvalidAccessKeyId", () -> get(annS3)));
-            ok("key", "enable", ann.accessKey());
+            ok("key", "update", ann.accessKey(), "--status=active");
             Awaitility.await()
                     .atMost(PROPAGATION_TIMEOUT)
                     .ignoreExceptions()

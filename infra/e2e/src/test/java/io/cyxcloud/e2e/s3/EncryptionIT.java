@@ -171,11 +171,11 @@ class EncryptionIT {
         assertThat(get("named", _ -> {})).isEqualTo(content);
         assertThat(get("default", _ -> {})).isEqualTo(content);
 
-        keys("disable", "sse-test");
+        keys("update", "sse-test", "--status=disabled");
         Awaitility.await()
                 .atMost(KEY_RELOAD_TIMEOUT)
                 .untilAsserted(() -> assertRejected(400, () -> get("named", _ -> {})));
-        keys("enable", "sse-test");
+        keys("update", "sse-test", "--status=enabled");
     }
 
     private void keys(String verb, String... names) {
