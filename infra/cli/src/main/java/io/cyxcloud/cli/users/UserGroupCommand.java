@@ -34,7 +34,7 @@ public final class UserGroupCommand implements Callable<Integer> {
             name = "create",
             description = "Create a group.",
             footer =
-                    "Grant permissions to its members with 'cyxcloud user policy set --group GROUP"
+                    "Grant permissions to its members with 'cyxcloud user policy attach --group GROUP"
                             + " ...'.")
     int create(@Mixin AdminOptions admin, @Mixin GroupParameter group)
             throws InterruptedException, IOException {

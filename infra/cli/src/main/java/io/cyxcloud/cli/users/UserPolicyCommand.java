@@ -86,36 +86,7 @@ public final class UserPolicyCommand implements Callable<Integer> {
         return 0;
     }
 
-    @Command(name = "set", description = "Add or replace a policy of a user or group.")
-    int set(
-            @Mixin AdminOptions admin,
-            @Mixin EntityParameter target,
-            @Parameters(index = "1", paramLabel = "POLICY", description = "Policy name.")
-                    String policy,
-            @Parameters(
-                            index = "2",
-                            paramLabel = "FILE",
-                            description = "File that contains the policy in AWS IAM JSON format.")
-                    Path file)
-            throws InterruptedException, IOException {
-        var _ =
-                admin.call(
-                        target.kind.api().put(), new PolicyApi.Inline(target.name, policy, read(file)));
-        return report("set", policy, target);
-    }
-
-    @Command(name = "delete", description = "Delete a policy of a user or group.")
-    int delete(
-            @Mixin AdminOptions admin,
-            @Mixin EntityParameter target,
-            @Parameters(index = "1", paramLabel = "POLICY", description = "Policy name.")
-                    String policy)
-            throws InterruptedException, IOException {
-        var _ = admin.call(target.kind.api().delete(), new PolicyApi.Binding(target.name, policy));
-        return report("deleted", policy, target);
-    }
-
-    @Command(name = "attach", description = "Attach a built-in or managed policy.")
+    @Command(name = "attach", description = "Attach a built-in, managed or inline policy.")
     int attach(
             @Mixin AdminOptions admin,
             @Mixin EntityParameter target,
@@ -123,13 +94,24 @@ public final class UserPolicyCommand implements Callable<Integer> {
                             index = "1",
                             paramLabel = "POLICY",
                             description = "Policy name, such as read-only or read-write:BUCKET.")
-                    String policy)
+                    String policy,
+            @Option(
+                            names = "--inline",
+                            paramLabel = "FILE",
+                            description =
+                                    "Add or replace an inline policy, from a file in AWS IAM JSON format.")
+                    @Nullable Path file)
             throws InterruptedException, IOException {
-        var _ = admin.call(target.kind.api().attach(), new PolicyApi.Binding(target.name, policy));
+        PolicyApi.Holder api = target.kind.api();
+        var _ =
+                file == null
+                        ? admin.call(api.attach(), new PolicyApi.Binding(target.name, policy))
+                        : admin.call(
+                                api.put(), new PolicyApi.Inline(target.name, policy, read(file)));
         return report("attached", policy, target);
     }
 
-    @Command(name = "detach", description = "Detach a built-in or managed policy.")
+    @Command(name = "detach", description = "Detach a policy.")
     int detach(
             @Mixin AdminOptions admin,
             @Mixin EntityParameter target,
@@ -137,9 +119,17 @@ public final class UserPolicyCommand implements Callable<Integer> {
                             index = "1",
                             paramLabel = "POLICY",
                             description = "Policy name, such as read-only or read-write:BUCKET.")
-                    String policy)
+                    String policy,
+            @Option(
+                            names = "--inline",
+                            description = "POLICY is an inline policy. Its document is deleted.")
+                    boolean inline)
             throws InterruptedException, IOException {
-        var _ = admin.call(target.kind.api().detach(), new PolicyApi.Binding(target.name, policy));
+        PolicyApi.Holder api = target.kind.api();
+        var _ =
+                admin.call(
+                        inline ? api.delete() : api.detach(),
+                        new PolicyApi.Binding(target.name, policy));
         return report("detached", policy, target);
     }
 

@@ -162,18 +162,18 @@ class UserIT {
     private void policies(S3AsyncClient benS3) throws IOException {
         Path file = directory.resolve("policy.json");
         Files.writeString(file, READS);
-        ok("policy", "set", "ben", "reads", file.toString());
+        ok("policy", "attach", "ben", "reads", "--inline=" + file);
         Awaitility.await()
                 .atMost(PROPAGATION_TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> get(benS3) != null);
         assertThat(ok("policy", "ben").out()).startsWith("reads {\"Statement\":");
         assertFails("delete them first", "delete", "ben");
-        ok("policy", "delete", "ben", "reads");
+        ok("policy", "detach", "--inline", "ben", "reads");
         awaitAccessDenied(benS3);
 
         ok("group", "create", "testers");
-        ok("policy", "set", "--group", "testers", "reads", file.toString());
+        ok("policy", "attach", "--group", "testers", "reads", "--inline=" + file);
         ok("group", "add", "testers", "ben");
         Awaitility.await()
                 .atMost(PROPAGATION_TIMEOUT)
@@ -184,10 +184,10 @@ class UserIT {
         ok("group", "remove", "testers", "ben");
         awaitAccessDenied(benS3);
         assertFails("has policies", "group", "delete", "testers");
-        ok("policy", "delete", "--group", "testers", "reads");
+        ok("policy", "detach", "--inline", "--group", "testers", "reads");
         ok("group", "delete", "testers");
         Files.writeString(file, "{\"Statement\": {\"Effect\": \"Allow\"}}");
-        assertFails("A statement needs either", "policy", "set", "ben", "reads", file.toString());
+        assertFails("A statement needs either", "policy", "attach", "ben", "reads", "--inline=" + file);
     }
 
     /** Uses the AWS IAM client to create a user, grant it access to Ann's bucket, and delete it. */
