@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,29 +25,13 @@ public final class UserGroupCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print one JSON object per line.")
     private boolean json;
 
-    /** The group name argument. */
-    static final class GroupParameter {
+    /** Arguments that select a group or one of its members. */
+    static final class GroupParameters {
         @Parameters(index = "0", paramLabel = "GROUP", description = "Group name.")
         private String name = "";
-    }
 
-    @Command(
-            name = "create",
-            description = "Create a group.",
-            footer =
-                    "Grant permissions to its members with 'cyxcloud user policy attach --group GROUP"
-                            + " ...'.")
-    int create(@Mixin AdminOptions admin, @Mixin GroupParameter group)
-            throws InterruptedException, IOException {
-        var _ = admin.call(UserApi.CREATE_GROUP, new UserApi.Name(group.name));
-        return print("created group %s%n".formatted(group.name));
-    }
-
-    @Command(name = "delete", description = "Delete a group that has no members or policies.")
-    int delete(@Mixin AdminOptions admin, @Mixin GroupParameter group)
-            throws InterruptedException, IOException {
-        var _ = admin.call(UserApi.DELETE_GROUP, new UserApi.Name(group.name));
-        return print("deleted group %s%n".formatted(group.name));
+        @Parameters(index = "1", arity = "0..1", paramLabel = "NAME", description = "User name.")
+        private @Nullable String user;
     }
 
     /** Lists the groups and their members. */
@@ -56,25 +41,34 @@ public final class UserGroupCommand implements Callable<Integer> {
         return print(json ? UserReport.json(groups) : UserReport.table(groups));
     }
 
-    @Command(name = "add", description = "Add a user to a group.")
-    int add(
-            @Mixin AdminOptions admin,
-            @Mixin GroupParameter group,
-            @Parameters(index = "1", paramLabel = "NAME", description = "User name.") String name)
+    @Command(
+            name = "add",
+            description = "Add a group, or add a user to one.",
+            footer =
+                    "Grant permissions to its members with 'cyxcloud user policy attach --group"
+                            + " GROUP ...'.")
+    int add(@Mixin AdminOptions admin, @Mixin GroupParameters group)
             throws InterruptedException, IOException {
-        return change(admin, group, name, true);
+        if (group.user != null) {
+            return change(admin, group, group.user, true);
+        }
+        var _ = admin.call(UserApi.CREATE_GROUP, new UserApi.Name(group.name));
+        return print("created group %s%n".formatted(group.name));
     }
 
-    @Command(name = "remove", description = "Remove a user from a group.")
-    int remove(
-            @Mixin AdminOptions admin,
-            @Mixin GroupParameter group,
-            @Parameters(index = "1", paramLabel = "NAME", description = "User name.") String name)
+    @Command(
+            name = "remove",
+            description = "Remove a user from a group, or a group without members and policies.")
+    int remove(@Mixin AdminOptions admin, @Mixin GroupParameters group)
             throws InterruptedException, IOException {
-        return change(admin, group, name, false);
+        if (group.user != null) {
+            return change(admin, group, group.user, false);
+        }
+        var _ = admin.call(UserApi.DELETE_GROUP, new UserApi.Name(group.name));
+        return print("deleted group %s%n".formatted(group.name));
     }
 
-    private int change(AdminOptions admin, GroupParameter group, String name, boolean member)
+    private int change(AdminOptions admin, GroupParameters group, String name, boolean member)
             throws InterruptedException, IOException {
         var _ =
                 admin.call(

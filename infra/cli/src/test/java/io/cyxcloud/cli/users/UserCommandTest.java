@@ -112,15 +112,13 @@ class UserCommandTest {
                     {"user", "policy", "attach", "alice"},
                     {"user", "policy", "--group"},
                     {"user", "policy", "detach", "alice"},
-                    {"user", "group", "create"},
-                    {"user", "group", "add", "staff"},
-                    {"user", "group", "remove", "staff"},
-                    {"user", "group", "delete"}
+                    {"user", "group", "add"},
+                    {"user", "group", "remove"}
                 }) {
             assertThat(run(command)).isEqualTo(2);
         }
         assertThat(err.toString().lines().filter(line -> line.contains("Missing required")))
-                .hasSize(14);
+                .hasSize(12);
         assertThat(run("user", "--help")).isZero();
         assertThat(out.toString()).contains("create", "--json", "delete", "key");
     }

@@ -172,7 +172,7 @@ class UserIT {
         ok("policy", "detach", "--inline", "ben", "reads");
         awaitAccessDenied(benS3);
 
-        ok("group", "create", "testers");
+        ok("group", "add", "testers");
         ok("policy", "attach", "--group", "testers", "reads", "--inline=" + file);
         ok("group", "add", "testers", "ben");
         Awaitility.await()
@@ -180,12 +180,12 @@ class UserIT {
                 .ignoreExceptions()
                 .until(() -> get(benS3) != null);
         assertThat(ok("group").out()).containsPattern("testers +1 +ben");
-        assertFails("has members", "group", "delete", "testers");
+        assertFails("has members", "group", "remove", "testers");
         ok("group", "remove", "testers", "ben");
         awaitAccessDenied(benS3);
-        assertFails("has policies", "group", "delete", "testers");
+        assertFails("has policies", "group", "remove", "testers");
         ok("policy", "detach", "--inline", "--group", "testers", "reads");
-        ok("group", "delete", "testers");
+        ok("group", "remove", "testers");
         Files.writeString(file, "{\"Statement\": {\"Effect\": \"Allow\"}}");
         assertFails("A statement needs either", "policy", "attach", "ben", "reads", "--inline=" + file);
     }
