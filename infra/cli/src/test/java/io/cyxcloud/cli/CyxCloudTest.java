@@ -123,6 +123,7 @@ class CyxCloudTest {
                                 "store disk --to file",
                                 "machine --disks m1-d1",
                                 "keys --retired --key-file file",
+                                "topics create --script",
                                 "purges --timeout 1",
                                 "purges --now --json",
                                 "role janitor"))
@@ -157,6 +158,13 @@ class CyxCloudTest {
         var object = line.parseArgs("object", "--", "history", "purge").subcommand();
         assertThat(object.hasSubcommand()).isFalse();
         assertThat(object.matchedPositionalValue(0, "")).isEqualTo("history");
+    }
+
+    @Test
+    void dryRunOfTopicsNeedsNoBroker() {
+        assertThat(run("topics", "create", "--dry-run")).isZero();
+        assertThat(run("topics", "create", "--dry-run", "--new-cluster")).isEqualTo(1);
+        assertThat(err.toString()).contains("--dry-run cannot be combined");
     }
 
     @Test

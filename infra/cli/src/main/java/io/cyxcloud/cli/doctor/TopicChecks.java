@@ -115,7 +115,7 @@ final class TopicChecks {
                     Diagnosis.warning(
                             "topics",
                             topic + " has no size limit",
-                            "set its retention.bytes as 'cyxcloud topics plan' shows"));
+                            "set its retention.bytes as 'cyxcloud topics create --dry-run' shows"));
         }
         return found;
     }

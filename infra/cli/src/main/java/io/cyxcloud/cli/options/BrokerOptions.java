@@ -103,6 +103,11 @@ public final class BrokerOptions {
         return bootstrap != null || config.isGiven();
     }
 
+    /** Returns whether {@code --bootstrap} or {@code --data} is given. */
+    public boolean selectsBrokers() {
+        return bootstrap != null || data != null;
+    }
+
     /** Returns whether any of these options is given. */
     public boolean isGiven() {
         return data != null || hasOverrides();

@@ -1,7 +1,6 @@
 package io.cyxcloud.cli.setup;
 
 import io.cyxcloud.cli.options.BrokerOptions;
-import io.cyxcloud.cli.options.ConfigOptions;
 import io.cyxcloud.events.codec.RegistryUnavailableException;
 import io.cyxcloud.events.codec.SchemaBundle;
 import io.cyxcloud.events.log.LoggedSchemas;
@@ -15,14 +14,18 @@ import io.cyxcloud.server.roles.LogGuard;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Plans, creates and lists the event log's topics on the brokers. */
-@Command(name = "topics", description = "List, plan or create the topics of the event log.")
+@Command(name = "topics", description = "List or create the topics of the event log.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class TopicsCommand implements Callable<Integer> {
+    private static final String PRINCIPALS = "User:cyx-" + TopicPlan.ROLE;
+
     @Mixin private BrokerOptions cluster;
 
     @Option(names = "--json", description = "Print one JSON object per line.")
@@ -49,46 +52,56 @@ public final class TopicsCommand implements Callable<Integer> {
         return 0;
     }
 
-    @Command(
-            name = "plan",
-            description =
-                    "Print the topics and ACLs that an external Kafka needs. Does not contact it.",
-            footer = {
-                "Examples:",
-                "  cyxcloud topics plan --set kafka.topicPrefix=prod.",
-                "  cyxcloud topics plan --script --principal 'User:CN={role}' > setup.sh"
-            })
-    int plan(
-            @Mixin ConfigOptions config,
-            @Option(
-                            names = "--principal",
-                            paramLabel = "PATTERN",
-                            defaultValue = "User:cyx-" + TopicPlan.ROLE,
-                            description =
-                                    "Kafka principal of each role. Without {role}, all roles share one (default: ${DEFAULT-VALUE}).")
-                    String principals,
-            @Option(
-                            names = "--script",
-                            description = "Print kafka-topics.sh and kafka-acls.sh commands.")
-                    boolean script) {
-        TopicPlan plan = new TopicPlan(config.loader().load().kafka(), principals);
-        System.out.print(script ? plan.script() : plan.tables());
-        return 0;
+    /** Options that print the topics instead of creating them. */
+    static final class DryRun {
+        @Option(
+                names = "--dry-run",
+                required = true,
+                description =
+                        "Print the topics and ACLs that an external Kafka needs. Does not contact it.")
+        @SuppressWarnings("unused") // picocli creates the group only if this is given
+        private boolean given;
+
+        @Option(
+                names = "--principal",
+                paramLabel = "PATTERN",
+                defaultValue = PRINCIPALS,
+                description =
+                        "Kafka principal of each role. Without {role}, all roles share one (default: ${DEFAULT-VALUE}).")
+        private String principals = PRINCIPALS;
+
+        @Option(names = "--script", description = "Print kafka-topics.sh and kafka-acls.sh commands.")
+        private boolean script;
     }
 
     @Command(
             name = "create",
             description =
                     "Create missing topics, and publish this version's schemas for running"
-                            + " processes of earlier versions.")
+                            + " processes of earlier versions.",
+            footer = {
+                "Examples:",
+                "  cyxcloud topics create --dry-run --set kafka.topicPrefix=prod.",
+                "  cyxcloud topics create --dry-run --script --principal 'User:CN={role}' > setup.sh"
+            })
     int create(
             @Mixin BrokerOptions options,
             @Option(
                             names = "--new-cluster",
                             description =
                                     "Declare that the log begins a new cluster, which separate roles wait for. Do this once, by hand: after a loss of the brokers' data, run 'recover' instead.")
-                    boolean isNewCluster)
+                    boolean isNewCluster,
+            @ArgGroup(exclusive = false) @Nullable DryRun dryRun)
             throws InterruptedException {
+        if (dryRun != null) {
+            if (isNewCluster || options.selectsBrokers()) {
+                throw new OperatorException(
+                        "--dry-run cannot be combined with --new-cluster, --bootstrap or --data");
+            }
+            TopicPlan plan = new TopicPlan(options.settings().load().kafka(), dryRun.principals);
+            System.out.print(dryRun.script ? plan.script() : plan.tables());
+            return 0;
+        }
         CyxConfig.Kafka kafka = options.loadWithConfiguredWait().kafka();
         try (BrokerLink broker = new BrokerLink(kafka)) {
             broker.awaitBroker();
