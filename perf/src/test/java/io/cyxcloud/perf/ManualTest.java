@@ -2,7 +2,7 @@ package io.cyxcloud.perf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.cli.ManPages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ManualTest {
     @Test
     void generatesManPagesForBenchmarks(@TempDir Path directory) throws IOException {
-        assertThat(CyxCloud.commandLine().execute("manual", directory.toString())).isZero();
+        ManPages.write(directory);
         String page = Files.readString(directory.resolve("cyxcloud-bench-s3.1"));
         assertThat(page.replace("\n\\&", "")).containsIgnoringWhitespaces("(70 % GET)");
     }

@@ -6,7 +6,6 @@ import io.cyxcloud.cli.doctor.DoctorCommand;
 import io.cyxcloud.cli.drill.DrillCommand;
 import io.cyxcloud.cli.help.CommandGroups;
 import io.cyxcloud.cli.help.CompletionCommand;
-import io.cyxcloud.cli.help.ManualCommand;
 import io.cyxcloud.cli.help.VersionCommand;
 import io.cyxcloud.cli.log.EventsCommand;
 import io.cyxcloud.cli.log.LogCommand;
@@ -126,15 +125,14 @@ public final class CyxCloud {
                     SettleCommand.class,
                     ConfigCommand.class,
                     CompletionCommand.class,
-                    ManualCommand.class,
                     StoreCommand.class,
                     VerifyCommand.class,
                     DoctorCommand.class,
                     SimulateCommand.class,
                     VersionCommand.class);
 
-    /** The commands that describe all other commands. */
-    private static final Set<String> NEED_ALL_COMMANDS = Set.of("completion", "manual");
+    /** The command that describes all other commands. */
+    private static final String NEEDS_ALL_COMMANDS = "completion";
 
     private static final Set<String> HELP_OPTIONS = Set.of("-h", "--help", "-V", "--version");
 
@@ -185,7 +183,7 @@ public final class CyxCloud {
             return commandLine(COMMANDS.stream().map(CyxCloud::summary).toList());
         }
         return COMMANDS.stream()
-                .filter(_ -> arguments.length > 0 && !NEED_ALL_COMMANDS.contains(arguments[0]))
+                .filter(_ -> arguments.length > 0 && !arguments[0].equals(NEEDS_ALL_COMMANDS))
                 .filter(type -> type.getAnnotation(Command.class).name().equals(arguments[0]))
                 .findFirst()
                 .map(type -> commandLine(List.of(type)))

@@ -38,7 +38,7 @@ public final class CommandGroups {
                             "Log maintenance and recovery",
                             "log topics quarantine store recover salvage drill"),
                     new Group("Separate roles", "init role"),
-                    new Group("Tools", "simulate bench completion manual version"));
+                    new Group("Tools", "simulate bench completion version"));
 
     private CommandGroups() {}
 

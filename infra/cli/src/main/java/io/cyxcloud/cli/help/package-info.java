@@ -1,4 +1,4 @@
-/** Version, manual and shell completion commands. */
+/** The grouped help, and the version and shell completion commands. */
 @NullMarked
 package io.cyxcloud.cli.help;
 

@@ -248,7 +248,7 @@ class ArchitectureTest {
     void onlyListedClassesWriteFilesDirectly() {
         // metrics files and positions are written at every start; documents can be generated again
         String disposable =
-                "ProcessMonitor|ManualCommand|SimulateCommand|MigrationReport|StoreDirectory|DiskLock";
+                "ProcessMonitor|ManPages|SimulateCommand|MigrationReport|StoreDirectory|DiskLock";
         String syncedAfterwards = "Salvage|recovery\\.Reconciliation|StateDisk";
         String writes = "write|writeString|move|copy|newOutputStream|newBufferedWriter";
         noClasses()

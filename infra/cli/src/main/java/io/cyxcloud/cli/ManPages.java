@@ -1,44 +1,35 @@
-package io.cyxcloud.cli.help;
+package io.cyxcloud.cli;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
-/** Writes man pages, whose sections are those of picocli's {@code --help} text. */
-@Command(
-        name = "manual",
-        description = "Write a man page for each command into a directory.",
-        footer = {
-            "The distribution already includes the man pages:",
-            "  man -M /opt/cyxcloud/share/man cyxcloud-log-export"
-        })
-@SuppressWarnings("NullAway.Init") // picocli sets the fields
-public final class ManualCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "DIR", description = "Output directory. Created if it does not exist.")
-    private Path directory;
+/**
+ * Writes man pages, whose sections are those of picocli's {@code --help} text. The release script
+ * runs it, and the distribution includes the pages.
+ */
+public final class ManPages {
+    private ManPages() {}
 
-    @Spec private CommandSpec spec;
-
-    @Override
-    public Integer call() throws IOException {
-        Files.createDirectories(directory);
-        write(spec.root());
-        return 0;
+    /** Takes the output directory as its only argument. */
+    public static void main(String[] arguments) throws IOException {
+        write(Path.of(arguments[0]));
     }
 
-    private void write(CommandSpec command) throws IOException {
+    /** Writes a page for each command. Creates the directory if it does not exist. */
+    public static void write(Path directory) throws IOException {
+        write(Files.createDirectories(directory), CyxCloud.commandLine().getCommandSpec());
+    }
+
+    private static void write(Path directory, CommandSpec command) throws IOException {
         Files.writeString(directory.resolve(command.qualifiedName("-") + ".1"), page(command));
         for (CommandLine subcommand : command.subcommands().values()) {
             if (!subcommand.getCommandSpec().usageMessage().hidden()) {
-                write(subcommand.getCommandSpec());
+                write(directory, subcommand.getCommandSpec());
             }
         }
     }

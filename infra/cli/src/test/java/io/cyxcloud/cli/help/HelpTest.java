@@ -3,6 +3,7 @@ package io.cyxcloud.cli.help;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.cli.ManPages;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -14,10 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-class ManualCommandTest {
+class HelpTest {
     @Test
     void everyCommandHasAPage(@TempDir Path directory) throws Exception {
-        assertThat(run("manual", directory.toString())).isEmpty();
+        ManPages.write(directory);
         assertThat(directory.resolve("cyxcloud.1")).exists();
         assertThat(directory.resolve("cyxcloud-keys-rotate.1"))
                 .content()
@@ -38,6 +39,7 @@ class ManualCommandTest {
                                 "-c",
                                 "source "
                                         + script
+                                        + "; compopt() { :; }" // only a real completion may call it
                                         + "; COMP_WORDS=(cyxcloud keys ro) COMP_CWORD=2"
                                         + "; _complete_cyxcloud; echo \"${COMPREPLY[@]}\"")
                         .redirectErrorStream(true)
