@@ -12,6 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class CyxCloudTest {
+    private static final int COMMAND_COUNT_MAX = 110;
+
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
@@ -34,6 +36,19 @@ class CyxCloudTest {
         assertThat(out.toString())
                 .containsSubsequence("Run a cluster:", "  server ", "(S3):", "  ls ")
                 .doesNotContain("Other:");
+    }
+
+    @Test
+    void numberOfCommandsIsBounded() {
+        assertThat(commandCount(CyxCloud.commandLine()))
+                .as("commands and groups, including hidden ones and aliases")
+                .isLessThanOrEqualTo(COMMAND_COUNT_MAX);
+    }
+
+    private static int commandCount(CommandLine parent) {
+        return parent.getSubcommands().values().stream()
+                .mapToInt(command -> 1 + commandCount(command))
+                .sum();
     }
 
     @Test
