@@ -6,7 +6,6 @@ import io.cyxcloud.cli.doctor.DoctorCommand;
 import io.cyxcloud.cli.drill.DrillCommand;
 import io.cyxcloud.cli.help.CommandGroups;
 import io.cyxcloud.cli.help.CompletionCommand;
-import io.cyxcloud.cli.help.ManualCommand;
 import io.cyxcloud.cli.help.VersionCommand;
 import io.cyxcloud.cli.log.EventsCommand;
 import io.cyxcloud.cli.log.LogCommand;
@@ -20,9 +19,9 @@ import io.cyxcloud.cli.nodes.MachineCommand;
 import io.cyxcloud.cli.nodes.RebalanceCommand;
 import io.cyxcloud.cli.nodes.StoreCommand;
 import io.cyxcloud.cli.objects.BucketsCommand;
-import io.cyxcloud.cli.objects.HistoryCommand;
 import io.cyxcloud.cli.objects.ObjectsCommand;
 import io.cyxcloud.cli.objects.PurgesCommand;
+import io.cyxcloud.cli.objects.TrimHistoryCommand;
 import io.cyxcloud.cli.recovery.RecoverCommand;
 import io.cyxcloud.cli.recovery.SalvageCommand;
 import io.cyxcloud.cli.recovery.VerifyCommand;
@@ -60,9 +59,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import org.apache.kafka.common.errors.AuthorizationException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -101,7 +102,7 @@ public final class CyxCloud {
                     BucketsCommand.class,
                     InitCommand.class,
                     ObjectsCommand.class,
-                    HistoryCommand.class,
+                    TrimHistoryCommand.class,
                     PurgesCommand.class,
                     ListCommand.class,
                     MakeBucketCommand.class,
@@ -124,15 +125,14 @@ public final class CyxCloud {
                     SettleCommand.class,
                     ConfigCommand.class,
                     CompletionCommand.class,
-                    ManualCommand.class,
                     StoreCommand.class,
                     VerifyCommand.class,
                     DoctorCommand.class,
                     SimulateCommand.class,
                     VersionCommand.class);
 
-    /** The commands that describe all other commands. */
-    private static final Set<String> NEED_ALL_COMMANDS = Set.of("completion", "manual");
+    /** The command that describes all other commands. */
+    private static final String NEEDS_ALL_COMMANDS = "completion";
 
     private static final Set<String> HELP_OPTIONS = Set.of("-h", "--help", "-V", "--version");
 
@@ -183,7 +183,7 @@ public final class CyxCloud {
             return commandLine(COMMANDS.stream().map(CyxCloud::summary).toList());
         }
         return COMMANDS.stream()
-                .filter(_ -> arguments.length > 0 && !NEED_ALL_COMMANDS.contains(arguments[0]))
+                .filter(_ -> arguments.length > 0 && !arguments[0].equals(NEEDS_ALL_COMMANDS))
                 .filter(type -> type.getAnnotation(Command.class).name().equals(arguments[0]))
                 .findFirst()
                 .map(type -> commandLine(List.of(type)))
@@ -220,14 +220,14 @@ public final class CyxCloud {
     }
 
     private static int run(ParseResult result) {
-        // `cyxcloud` and `cyxcloud topics` have no action of their own, so print the usage
         ParseResult last = result;
         while (last.hasSubcommand()) {
+            requireNoOwnArguments(last);
             last = last.subcommand();
         }
+        // `cyxcloud` and `cyxcloud bucket` have no action of their own, so print the usage
         Object command = last.commandSpec().userObject();
-        boolean callable =
-                command instanceof Runnable || command instanceof java.util.concurrent.Callable;
+        boolean callable = command instanceof Runnable || command instanceof Callable;
         if (!callable && command.getClass().isAnnotationPresent(Command.class)) {
             Integer helpExitCode = CommandLine.executeHelpRequest(result);
             if (helpExitCode == null) {
@@ -239,11 +239,31 @@ public final class CyxCloud {
         return new CommandLine.RunLast().execute(result);
     }
 
+    /** Rejects the arguments that precede a subcommand, which would ignore them. */
+    private static void requireNoOwnArguments(ParseResult group) {
+        for (ArgSpec given : group.matchedArgs()) {
+            String name = given instanceof OptionSpec one ? one.longestName() : given.paramLabel();
+            boolean isHelp =
+                    given instanceof OptionSpec one && (one.usageHelp() || one.versionHelp());
+            if (!isHelp && !name.equals("--verbose")) {
+                CommandSpec subcommand = group.subcommand().commandSpec();
+                throw new ParameterException(
+                        subcommand.commandLine(),
+                        "%s cannot precede '%s'".formatted(name, subcommand.name()));
+            }
+        }
+    }
+
     private static int reportUsageError(ParameterException failure, String[] arguments) {
         CommandLine line = failure.getCommandLine();
         PrintWriter err = line.getErr();
         err.println("cyxcloud: " + failure.getMessage());
-        if (!UnmatchedArgumentException.printSuggestions(failure, err)) {
+        if (failure instanceof UnmatchedArgumentException
+                && List.of(arguments).contains("list")
+                && line.getCommand() instanceof Callable
+                && !line.getSubcommands().isEmpty()) {
+            err.println("Omit 'list': '" + line.getCommandSpec().qualifiedName() + "' lists.");
+        } else if (!UnmatchedArgumentException.printSuggestions(failure, err)) {
             err.println("Try '" + line.getCommandSpec().qualifiedName() + " --help'.");
         }
         return EXIT_USAGE;

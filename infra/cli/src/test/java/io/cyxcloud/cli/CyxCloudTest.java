@@ -12,6 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class CyxCloudTest {
+    private static final int COMMAND_COUNT_MAX = 110;
+
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
@@ -34,6 +36,19 @@ class CyxCloudTest {
         assertThat(out.toString())
                 .containsSubsequence("Run a cluster:", "  server ", "(S3):", "  ls ")
                 .doesNotContain("Other:");
+    }
+
+    @Test
+    void numberOfCommandsIsBounded() {
+        assertThat(commandCount(CyxCloud.commandLine()))
+                .as("commands and groups, including hidden ones and aliases")
+                .isLessThanOrEqualTo(COMMAND_COUNT_MAX);
+    }
+
+    private static int commandCount(CommandLine parent) {
+        return parent.getSubcommands().values().stream()
+                .mapToInt(command -> 1 + commandCount(command))
+                .sum();
     }
 
     @Test
@@ -121,13 +136,50 @@ class CyxCloudTest {
                                 "quarantine --ack cyx.placements/0/1",
                                 "store --check disk shard",
                                 "store disk --to file",
+                                "machine --disks m1-d1",
+                                "keys --retired --key-file file",
+                                "topics create --script",
                                 "purges --timeout 1",
                                 "purges --now --json",
                                 "role janitor"))
                 .allMatch(line -> run(line.split(" ", -1)) == 2);
         assertThat(run("machine", "drain", "m1-d1", "--to", "m1-d2")).isEqualTo(1);
+        assertThat(run("machine", "drain", "m1", "--cancel", "--no-wait")).isEqualTo(1);
+        assertThat(err.toString()).contains("--cancel cannot be combined");
         assertThat(err.toString())
                 .contains("--ack cannot be combined with RECORD", "only to separate roles");
+    }
+
+    @Test
+    void rejectsArgumentsBeforeASubcommand() {
+        assertThat(run("usage", "--month", "2026-12", "close")).isEqualTo(2);
+        assertThat(err.toString()).contains("--month cannot precede 'close'");
+        assertThat(run("object", "--version", "1", "purge", "b", "k", "--yes")).isEqualTo(2);
+        assertThat(run("--verbose", "usage", "--verbose", "close", "--help")).isZero();
+    }
+
+    @Test
+    void groupsListWithoutASubcommand() {
+        assertThat(List.of("user list", "user key list bob", "job list", "job pasue", "object b"))
+                .allMatch(line -> run(line.split(" ", -1)) == 2);
+        assertThat(err.toString())
+                .contains("'cyxcloud user' lists", "'cyxcloud user key' lists")
+                .contains("'pasue' is not a subcommand", "Missing required BUCKET and KEY");
+    }
+
+    @Test
+    void nameOfASubcommandIsAnArgumentAfterTwoDashes() {
+        CommandLine line = CyxCloud.commandLineFor("object");
+        var object = line.parseArgs("object", "--", "history", "purge").subcommand();
+        assertThat(object.hasSubcommand()).isFalse();
+        assertThat(object.matchedPositionalValue(0, "")).isEqualTo("history");
+    }
+
+    @Test
+    void dryRunOfTopicsNeedsNoBroker() {
+        assertThat(run("topics", "create", "--dry-run")).isZero();
+        assertThat(run("topics", "create", "--dry-run", "--new-cluster")).isEqualTo(1);
+        assertThat(err.toString()).contains("--dry-run cannot be combined");
     }
 
     @Test
@@ -149,11 +201,11 @@ class CyxCloudTest {
     @Test
     void listsCertificatesAsTextAndJson(@TempDir Path directory) {
         String pki = directory.resolve("pki").toString();
-        assertThat(run("pki", "init", "--dir", pki)).isZero();
+        assertThat(run("init", "--dir", directory.toString())).isZero();
         assertThat(run("pki", "issue", "--dir", pki, "--role", "disk", "--name", "n1")).isZero();
-        assertThat(run("pki", "list", "--dir", pki)).isZero();
+        assertThat(run("pki", "--dir", pki)).isZero();
         assertThat(out.toString()).containsPattern("valid +20.* cyx://disk/n1");
-        assertThat(run("pki", "list", "--json", "--dir", pki)).isZero();
+        assertThat(run("pki", "--json", "--dir", pki)).isZero();
         assertThat(out.toString())
                 .containsPattern("\\{\"state\":\"valid\",.*\"holder\":\"cyx://disk/n1\"}");
     }

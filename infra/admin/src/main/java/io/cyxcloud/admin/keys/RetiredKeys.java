@@ -119,7 +119,7 @@ final class RetiredKeys {
                         .orElseThrow(() ->
                                 new OperatorException(
                                         id
-                                                + " is not a retired key version; 'cyxcloud keys uses' lists them"));
+                                                + " is not a retired key version; 'cyxcloud keys --retired' lists them"));
         Instant safe = Instant.ofEpochMilli(version.untilMs()).plus(config.ingest().lease());
         if (Instant.now().isBefore(safe)) {
             throw new OperatorException(
@@ -150,7 +150,7 @@ final class RetiredKeys {
                             id,
                             needs.historyCount(),
                             "history rows",
-                            "wait for the history window, or run 'cyxcloud history trim'");
+                            "wait for the history window, or run 'cyxcloud trim-history'");
                 });
         if (!reasons.isEmpty()) {
             throw new OperatorException(

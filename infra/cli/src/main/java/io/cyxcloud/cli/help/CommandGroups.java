@@ -28,7 +28,7 @@ public final class CommandGroups {
                             "ls mb rb cp mv mirror rm cat stat du presign"),
                     new Group(
                             "Data management",
-                            "bucket object history purges classes migrate replication job"),
+                            "bucket object trim-history purges classes migrate replication job"),
                     new Group("Users and keys", "user keys pki"),
                     new Group(
                             "Cluster operations",
@@ -38,7 +38,7 @@ public final class CommandGroups {
                             "Log maintenance and recovery",
                             "log topics quarantine store recover salvage drill"),
                     new Group("Separate roles", "init role"),
-                    new Group("Tools", "simulate bench completion manual version"));
+                    new Group("Tools", "simulate bench completion version"));
 
     private CommandGroups() {}
 

@@ -22,32 +22,54 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Manages the master key file, whose keys wrap the data keys. */
-@Command(name = "keys", description = "Create, rotate, destroy, lock and escrow the master keys.")
-public final class KeysCommand {
+@Command(
+        name = "keys",
+        description = "List, create, rotate, destroy, lock and escrow the master keys.",
+        footer = "The list does not contain key material.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class KeysCommand implements Callable<Integer> {
     private static final String CLUSTER_KEY_FILE =
             "Needs a running cluster. The key file is ingest.keyFile, with ingest.keyPassphrase.";
 
     static final String THIS_COPY =
             "With an endpoint: accept that only the console's key file changes, unless the cluster runs 'cyxcloud server'.";
 
-    @Command(name = "list", description = "List the keys. Does not print key material.")
-    int list(
-            @Mixin KeyFileOptions.Online key,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws IOException, InterruptedException {
-        List<KeyApi.Key> keys = key.list();
+    @Spec private CommandSpec spec;
+    @Mixin private KeyFileOptions.Online listed;
+
+    @Option(
+            names = "--retired",
+            description =
+                    "List the retired versions instead, with what still needs each. "
+                            + CLUSTER_KEY_FILE)
+    private boolean retired;
+
+    @Option(names = "--json", description = "Print one JSON object per line.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Terminal.requireAlone(spec, "--retired", "--key-file", "--current", "--this-copy-only");
+        if (retired) {
+            KeyJobs.printUses(listed.admin, json);
+            return 0;
+        }
+        List<KeyApi.Key> keys = listed.list();
         if (json) {
             System.out.print(EventJson.lines(keys));
             return 0;
         }
-        System.out.printf("%-40s %8s  %-24s %s%n", "KEY", "VERSIONS", "NEWEST SINCE", "STATE");
+        System.out.printf("%-40s %8s  %-24s %s%n", "KEY", "VERSIONS", "NEWEST SINCE", "STATUS");
         for (KeyApi.Key summary : keys) {
             System.out.printf(
                     "%-40s %8d  %-24s %s%n",
@@ -100,18 +122,6 @@ public final class KeysCommand {
     }
 
     @Command(
-            name = "uses",
-            description = "Show what still needs each retired key version.",
-            footer = CLUSTER_KEY_FILE)
-    int uses(
-            @Mixin AdminOptions admin,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws IOException, InterruptedException {
-        KeyJobs.printUses(admin, json);
-        return 0;
-    }
-
-    @Command(
             name = "rewrap",
             description =
                     "Move objects, secrets and backup files to the current key versions. Does not rewrite object data.",
@@ -137,7 +147,7 @@ public final class KeysCommand {
             @Parameters(
                             paramLabel = "VERSION",
                             arity = "1..*",
-                            description = "Version ids, as 'keys uses' prints them.")
+                            description = "Version ids, as 'keys --retired' prints them.")
                     List<String> ids)
             throws IOException, InterruptedException {
         if (!yes
@@ -158,40 +168,56 @@ public final class KeysCommand {
         }
     }
 
-    @Command(
-            name = "disable",
-            description =
-                    "Disable a key. Objects that it protects cannot be read or written until it is"
-                            + " enabled again.")
-    int disable(@Mixin KeyFileOptions.Online key, @Parameters(paramLabel = "NAME") String name)
-            throws IOException, InterruptedException {
-        key.change(KeyApi.DISABLE, name, keys -> keys.enable(name, false));
-        System.out.println("disabled " + name);
-        return 0;
+    /** The status of a key, as the list shows it. */
+    enum Status {
+        ENABLED,
+        DISABLED
     }
 
-    @Command(name = "enable", description = "Enable a disabled key.")
-    int enable(@Mixin KeyFileOptions.Online key, @Parameters(paramLabel = "NAME") String name)
-            throws IOException, InterruptedException {
-        key.change(KeyApi.ENABLE, name, keys -> keys.enable(name, true));
-        System.out.println("enabled " + name);
-        return 0;
-    }
-
-    @Command(
-            name = "lock",
-            description =
-                    "Lock the key file with a passphrase (Argon2id), or change its passphrase. The"
-                            + " keys do not change.")
-    int lock(
-            @Mixin KeyFileOptions.Offline key,
+    @Command(name = "update", description = "Disable or enable a key.")
+    int update(
+            @Mixin KeyFileOptions.Online key,
+            @Parameters(paramLabel = "NAME") String name,
             @Option(
-                            names = "--passphrase",
-                            paramLabel = "FILE",
+                            names = "--status",
+                            paramLabel = "STATUS",
                             required = true,
                             description =
+                                    "enabled or disabled. The objects of a disabled key cannot be read or written.")
+                    Status status)
+            throws IOException, InterruptedException {
+        boolean enabled = status == Status.ENABLED;
+        key.change(
+                enabled ? KeyApi.ENABLE : KeyApi.DISABLE, name, keys -> keys.enable(name, enabled));
+        System.out.println((enabled ? "enabled " : "disabled ") + name);
+        return 0;
+    }
+
+    @Command(
+            name = "passphrase",
+            description =
+                    "Set, change or remove the passphrase that locks the key file (Argon2id). The"
+                            + " keys do not change.")
+    int passphrase(
+            @Mixin KeyFileOptions.Offline key,
+            @Option(
+                            names = "--new",
+                            paramLabel = "FILE",
+                            description =
                                     "File that contains the new passphrase. Must have mode 600.")
-                    Path next)
+                    @Nullable Path next,
+            @Option(
+                            names = "--remove",
+                            description = "Remove it. The key file then holds the keys unencrypted.")
+                    boolean remove)
+            throws IOException, InterruptedException {
+        if (remove == (next != null)) {
+            throw new OperatorException("give either --new or --remove");
+        }
+        return next == null ? unlock(key) : lock(key, next);
+    }
+
+    private static int lock(KeyFileOptions key, Path next)
             throws IOException, InterruptedException {
         var _ =
                 key.open(currentPassphrase -> {
@@ -224,7 +250,7 @@ public final class KeysCommand {
                 "Example:",
                 "  cyxcloud keys transit --engine https://vault:8200/v1/transit --name cyxcloud"
                         + " --token /run/vault/token --to passphrase",
-                "  cyxcloud keys lock --passphrase passphrase"
+                "  cyxcloud keys passphrase --new passphrase"
             })
     int transit(
             @Option(
@@ -268,10 +294,7 @@ public final class KeysCommand {
         return 0;
     }
 
-    @Command(
-            name = "unlock",
-            description = "Remove the passphrase. The key file then holds the keys unencrypted.")
-    int unlock(@Mixin KeyFileOptions.Offline key) throws IOException, InterruptedException {
+    private static int unlock(KeyFileOptions key) throws IOException, InterruptedException {
         var _ =
                 key.open(currentPassphrase -> {
                     if (currentPassphrase == null) {

@@ -13,29 +13,38 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Manages policies. */
 @Command(
         name = "policy",
-        description = "Manage policies that grant access beyond a user's own buckets.")
-@SuppressWarnings("NullAway.Init") // picocli sets the field
-public final class UserPolicyCommand {
+        description = "List and manage policies that grant access beyond a user's own buckets.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class UserPolicyCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
+    @Mixin private AdminOptions admin;
+    @Mixin private KindOptions listedKind;
 
-    /** Arguments that select a user, group or role. */
-    static final class EntityParameter {
-        @Parameters(
-                index = "0",
-                paramLabel = "NAME",
-                description = "User name, or the name of a group or role.")
-        private String name = "";
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "NAME",
+            description =
+                    "List the policies of this user, group or role. Default: list all built-in and managed policies.")
+    private @Nullable String listed;
 
+    @Option(names = "--json", description = "Print one JSON object per line.")
+    private boolean json;
+
+    /** Options that say whether a name is a user, group or role. */
+    static final class KindOptions {
         @Option(names = "--group", description = "Treat NAME as a group.")
         private boolean group;
 
@@ -51,48 +60,33 @@ public final class UserPolicyCommand {
         }
     }
 
-    @Command(name = "set", description = "Add or replace a policy of a user or group.")
-    int set(
-            @Mixin AdminOptions admin,
-            @Mixin EntityParameter target,
-            @Parameters(index = "1", paramLabel = "POLICY", description = "Policy name.")
-                    String policy,
-            @Parameters(
-                            index = "2",
-                            paramLabel = "FILE",
-                            description = "File that contains the policy in AWS IAM JSON format.")
-                    Path file)
-            throws InterruptedException, IOException {
-        var _ =
-                admin.call(
-                        target.api().put(), new PolicyApi.Inline(target.name, policy, read(file)));
-        return report("set", policy, target);
+    /** Arguments that select a user, group or role. */
+    static final class EntityParameter {
+        @Parameters(
+                index = "0",
+                paramLabel = "NAME",
+                description = "User name, or the name of a group or role.")
+        private String name = "";
+
+        @Mixin private KindOptions kind = new KindOptions();
     }
 
-    @Command(name = "delete", description = "Delete a policy of a user or group.")
-    int delete(
-            @Mixin AdminOptions admin,
-            @Mixin EntityParameter target,
-            @Parameters(index = "1", paramLabel = "POLICY", description = "Policy name.")
-                    String policy)
-            throws InterruptedException, IOException {
-        var _ = admin.call(target.api().delete(), new PolicyApi.Binding(target.name, policy));
-        return report("deleted", policy, target);
-    }
-
-    @Command(name = "list", description = "Show the policies of a user or a group.")
-    int list(
-            @Mixin AdminOptions admin,
-            @Mixin EntityParameter target,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws InterruptedException, IOException {
-        List<PolicyApi.HeldPolicy> policies =
-                admin.call(target.api().list(), new UserApi.Name(target.name)).policies();
-        Terminal.write(spec, json ? UserReport.json(policies) : UserReport.text(policies));
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (listed != null) {
+            List<PolicyApi.HeldPolicy> held =
+                    admin.call(listedKind.api().list(), new UserApi.Name(listed)).policies();
+            Terminal.write(spec, json ? UserReport.json(held) : UserReport.text(held));
+        } else if (listedKind.group || listedKind.role) {
+            throw new ParameterException(spec.commandLine(), "Missing required NAME");
+        } else {
+            List<PolicyApi.Policy> all = admin.call(PolicyApi.LIST, None.VALUE).policies();
+            Terminal.write(spec, json ? UserReport.json(all) : UserReport.catalog(all));
+        }
         return 0;
     }
 
-    @Command(name = "attach", description = "Attach a built-in or managed policy.")
+    @Command(name = "attach", description = "Attach a built-in, managed or inline policy.")
     int attach(
             @Mixin AdminOptions admin,
             @Mixin EntityParameter target,
@@ -100,13 +94,24 @@ public final class UserPolicyCommand {
                             index = "1",
                             paramLabel = "POLICY",
                             description = "Policy name, such as read-only or read-write:BUCKET.")
-                    String policy)
+                    String policy,
+            @Option(
+                            names = "--inline",
+                            paramLabel = "FILE",
+                            description =
+                                    "Add or replace an inline policy, from a file in AWS IAM JSON format.")
+                    @Nullable Path file)
             throws InterruptedException, IOException {
-        var _ = admin.call(target.api().attach(), new PolicyApi.Binding(target.name, policy));
+        PolicyApi.Holder api = target.kind.api();
+        var _ =
+                file == null
+                        ? admin.call(api.attach(), new PolicyApi.Binding(target.name, policy))
+                        : admin.call(
+                                api.put(), new PolicyApi.Inline(target.name, policy, read(file)));
         return report("attached", policy, target);
     }
 
-    @Command(name = "detach", description = "Detach a built-in or managed policy.")
+    @Command(name = "detach", description = "Detach a policy.")
     int detach(
             @Mixin AdminOptions admin,
             @Mixin EntityParameter target,
@@ -114,20 +119,18 @@ public final class UserPolicyCommand {
                             index = "1",
                             paramLabel = "POLICY",
                             description = "Policy name, such as read-only or read-write:BUCKET.")
-                    String policy)
+                    String policy,
+            @Option(
+                            names = "--inline",
+                            description = "POLICY is an inline policy. Its document is deleted.")
+                    boolean inline)
             throws InterruptedException, IOException {
-        var _ = admin.call(target.api().detach(), new PolicyApi.Binding(target.name, policy));
+        PolicyApi.Holder api = target.kind.api();
+        var _ =
+                admin.call(
+                        inline ? api.delete() : api.detach(),
+                        new PolicyApi.Binding(target.name, policy));
         return report("detached", policy, target);
-    }
-
-    @Command(name = "catalog", description = "List the built-in and managed policies.")
-    int catalog(
-            @Mixin AdminOptions admin,
-            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws InterruptedException, IOException {
-        List<PolicyApi.Policy> policies = admin.call(PolicyApi.LIST, None.VALUE).policies();
-        Terminal.write(spec, json ? UserReport.json(policies) : UserReport.catalog(policies));
-        return 0;
     }
 
     @Command(

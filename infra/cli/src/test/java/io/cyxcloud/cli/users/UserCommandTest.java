@@ -105,24 +105,21 @@ class UserCommandTest {
                     {"user", "create"},
                     {"user", "delete"},
                     {"user", "key", "create"},
-                    {"user", "key", "list"},
-                    {"user", "key", "disable"},
-                    {"user", "key", "enable"},
+                    {"user", "key"},
+                    {"user", "key", "update", "--status=inactive"},
+                    {"user", "key", "update", "KEY"},
                     {"user", "key", "delete"},
-                    {"user", "policy", "set", "alice", "p"},
-                    {"user", "policy", "list"},
-                    {"user", "policy", "delete", "alice"},
-                    {"user", "group", "create"},
-                    {"user", "group", "add", "staff"},
-                    {"user", "group", "remove", "staff"},
-                    {"user", "group", "delete"}
+                    {"user", "policy", "attach", "alice"},
+                    {"user", "policy", "--group"},
+                    {"user", "policy", "detach", "alice"},
+                    {"user", "group", "add"},
+                    {"user", "group", "remove"}
                 }) {
             assertThat(run(command)).isEqualTo(2);
         }
         assertThat(err.toString().lines().filter(line -> line.contains("Missing required")))
-                .hasSize(14);
-        assertThat(run("user", "key")).isEqualTo(2);
+                .hasSize(12);
         assertThat(run("user", "--help")).isZero();
-        assertThat(out.toString()).contains("create", "list", "delete", "key");
+        assertThat(out.toString()).contains("create", "--json", "delete", "key");
     }
 }

@@ -89,11 +89,11 @@ class UserIT {
             quotas(annS3);
             policies(benS3);
             iam(cluster.credentials());
-            ok("key", "disable", ann.accessKey());
+            ok("key", "update", ann.accessKey(), "--status=inactive");
             Awaitility.await()
                     .atMost(PROPAGATION_TIMEOUT)
                     .untilAsserted(() -> assertRejected("InvalidAccessKeyId", () -> get(annS3)));
-            ok("key", "enable", ann.accessKey());
+            ok("key", "update", ann.accessKey(), "--status=active");
             Awaitility.await()
                     .atMost(PROPAGATION_TIMEOUT)
                     .ignoreExceptions()
@@ -162,32 +162,32 @@ class UserIT {
     private void policies(S3AsyncClient benS3) throws IOException {
         Path file = directory.resolve("policy.json");
         Files.writeString(file, READS);
-        ok("policy", "set", "ben", "reads", file.toString());
+        ok("policy", "attach", "ben", "reads", "--inline=" + file);
         Awaitility.await()
                 .atMost(PROPAGATION_TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> get(benS3) != null);
-        assertThat(ok("policy", "list", "ben").out()).startsWith("reads {\"Statement\":");
+        assertThat(ok("policy", "ben").out()).startsWith("reads {\"Statement\":");
         assertFails("delete them first", "delete", "ben");
-        ok("policy", "delete", "ben", "reads");
+        ok("policy", "detach", "--inline", "ben", "reads");
         awaitAccessDenied(benS3);
 
-        ok("group", "create", "testers");
-        ok("policy", "set", "--group", "testers", "reads", file.toString());
+        ok("group", "add", "testers");
+        ok("policy", "attach", "--group", "testers", "reads", "--inline=" + file);
         ok("group", "add", "testers", "ben");
         Awaitility.await()
                 .atMost(PROPAGATION_TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> get(benS3) != null);
-        assertThat(ok("group", "list").out()).containsPattern("testers +1 +ben");
-        assertFails("has members", "group", "delete", "testers");
+        assertThat(ok("group").out()).containsPattern("testers +1 +ben");
+        assertFails("has members", "group", "remove", "testers");
         ok("group", "remove", "testers", "ben");
         awaitAccessDenied(benS3);
-        assertFails("has policies", "group", "delete", "testers");
-        ok("policy", "delete", "--group", "testers", "reads");
-        ok("group", "delete", "testers");
+        assertFails("has policies", "group", "remove", "testers");
+        ok("policy", "detach", "--inline", "--group", "testers", "reads");
+        ok("group", "remove", "testers");
         Files.writeString(file, "{\"Statement\": {\"Effect\": \"Allow\"}}");
-        assertFails("A statement needs either", "policy", "set", "ben", "reads", file.toString());
+        assertFails("A statement needs either", "policy", "attach", "ben", "reads", "--inline=" + file);
     }
 
     /** Uses the AWS IAM client to create a user, grant it access to Ann's bucket, and delete it. */
@@ -231,20 +231,20 @@ class UserIT {
 
     /** Checks the output of the user commands and deletes a user. */
     private void commands(User ann) throws IOException {
-        assertThat(ok("list").out()).contains("ann").contains("ben");
-        JsonNode key = Json.MAPPER.readTree(ok("key", "list", "ann", "--json").out());
+        assertThat(ok().out()).contains("ann").contains("ben");
+        JsonNode key = Json.MAPPER.readTree(ok("key", "ann", "--json").out());
         assertThat(key.get("accessKey").asText()).isEqualTo(ann.accessKey());
         assertThat(key.get("status").asText()).isEqualTo("ACTIVE");
         assertFails("user ann already exists", "create", "ann");
         assertFails("delete them first", "delete", "ann");
         ok("key", "create", "ann");
         assertFails("which is the limit", "key", "create", "ann");
-        assertFails("cyxcloud user list", "key", "create", "carol");
-        for (String line : ok("key", "list", "ann", "--json").out().lines().toList()) {
+        assertFails("'cyxcloud user'", "key", "create", "carol");
+        for (String line : ok("key", "ann", "--json").out().lines().toList()) {
             ok("key", "delete", Json.MAPPER.readTree(line).get("accessKey").asText());
         }
         ok("delete", "ann");
-        assertFails("there is no user ann", "key", "list", "ann");
+        assertFails("there is no user ann", "key", "ann");
     }
 
     private User user(String name) throws IOException {

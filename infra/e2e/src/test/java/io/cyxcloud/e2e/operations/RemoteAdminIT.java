@@ -45,8 +45,8 @@ class RemoteAdminIT {
     @Test
     void inspectsAndChangesTheCluster() throws Exception {
         String node = cluster.nodeNames().getFirst();
-        assertThat(run(root, 0, "machine", "disks")).contains(cluster.nodeNames());
-        assertThat(run(root, 0, "machine", "disks", node)).contains(node);
+        assertThat(run(root, 0, "machine", "--disks")).contains(cluster.nodeNames());
+        assertThat(run(root, 0, "machine", node)).contains(node);
         var _ = run(root, 0, "rebalance", "--pause");
         try {
             eventually(() -> assertThat(run(root, 0, "rebalance")).contains("is paused"));
@@ -60,7 +60,7 @@ class RemoteAdminIT {
                                             .toString())
                             .contains("pauseRebalance", ":root"));
         }
-        assertThat(run(root, 0, "history", "trim", "--keep", "30d", "--yes", "--no-wait"))
+        assertThat(run(root, 0, "trim-history", "--keep", "30d", "--yes", "--no-wait"))
                 .contains("history now starts at");
         assertThat(run(root, 1, "purges", "--forget", "nothing"))
                 .contains("no metadata instance is named nothing");
@@ -121,14 +121,14 @@ class RemoteAdminIT {
         eventually(() -> run(user, 0, "bucket", "quota", bucket, "--objects", "7"));
         assertThat(run(user, 0, "bucket", "quota", bucket))
                 .contains("any size and 7 objects", "2000000 bytes");
-        assertThat(run(user, 0, "object", "show", bucket, "k")).contains("of 14 shards");
+        assertThat(run(user, 0, "object", bucket, "k")).contains("of 14 shards");
         assertThat(run(user, 1, "bucket", "quota", other, "--objects", "7"))
                 .contains("admin:SetBucketQuota");
         assertThat(run(user, 1, "object", "history", other, "hidden"))
                 .contains("admin:ListObjectEvents");
         assertThat(run(user, 1, "object", "purge", other, "hidden", "--yes"))
                 .contains("admin:PurgeObject");
-        assertThat(run(user, 1, "history", "trim", "--keep", "30d", "--yes"))
+        assertThat(run(user, 1, "trim-history", "--keep", "30d", "--yes"))
                 .contains("admin:TrimHistory");
         assertThat(run(user, 1, "object", "purge", bucket, "k", "--yes", "--now"))
                 .contains("admin:CompletePurges");
