@@ -192,8 +192,6 @@ public final class SchemaRegistry implements SchemaSource {
 
     private static String sha256(String text) {
         return HexFormat.of()
-                .formatHex(
-                        MessageDigests.sha256()
-                                .digest(text.getBytes(StandardCharsets.UTF_8)));
+                .formatHex(MessageDigests.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
     }
 }

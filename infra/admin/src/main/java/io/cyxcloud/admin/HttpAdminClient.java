@@ -166,7 +166,10 @@ public final class HttpAdminClient implements AdminClient {
                 RequestHead.of(
                         endpoint.method().name(), target, Headers.of(Map.of("host", host(uri))));
         signer.get()
-                .sign(head, Hashes.hex(MessageDigests.sha256().digest(body)), System.currentTimeMillis())
+                .sign(
+                        head,
+                        Hashes.hex(MessageDigests.sha256().digest(body)),
+                        System.currentTimeMillis())
                 .forEach(builder::header);
         return builder.build();
     }

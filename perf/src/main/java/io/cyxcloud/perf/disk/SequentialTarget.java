@@ -75,7 +75,8 @@ final class SequentialTarget implements StoreTarget {
         readFully(channel, (number - 1) * bytes.capacity() + offset, lengthBytes);
     }
 
-    private static void readFully(FileChannel channel, long position, int lengthBytes) throws IOException {
+    private static void readFully(FileChannel channel, long position, int lengthBytes)
+            throws IOException {
         ByteBuf into = PooledByteBufAllocator.DEFAULT.directBuffer(lengthBytes);
         try {
             ByteBuffer remaining = into.nioBuffer(0, lengthBytes);

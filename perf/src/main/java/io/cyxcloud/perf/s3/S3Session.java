@@ -253,7 +253,6 @@ final class S3Session implements Closeable {
     }
 
     private static String md5(byte[] content) {
-        return Base64.getEncoder()
-                .encodeToString(MessageDigests.md5().digest(content));
+        return Base64.getEncoder().encodeToString(MessageDigests.md5().digest(content));
     }
 }

@@ -80,7 +80,10 @@ class AnnotationIT {
         assertThat(put.objectVersionId()).isNull();
         assertThat(put.serverSideEncryptionAsString()).isEqualTo("AES256");
         assertThat(put.eTag())
-                .isEqualTo('"' + Hashes.hex(MessageDigests.md5().digest("first".getBytes(UTF_8))) + '"');
+                .isEqualTo(
+                        '"'
+                                + Hashes.hex(MessageDigests.md5().digest("first".getBytes(UTF_8)))
+                                + '"');
         assertThat(text("k", "n")).isEqualTo("first");
         assertThat(head("k", "n").eTag()).isEqualTo(put.eTag());
         put("n", LARGEST);
@@ -291,7 +294,8 @@ class AnnotationIT {
                                 .sseCustomerKey(Base64.getEncoder().encodeToString(new byte[32]))
                                 .sseCustomerKeyMD5(
                                         Base64.getEncoder()
-                                                .encodeToString(MessageDigests.md5().digest(new byte[32])));
+                                                .encodeToString(
+                                                        MessageDigests.md5().digest(new byte[32])));
         rejected(400, "InvalidRequest", () -> copy(customerKey));
         copy(customerKey.andThen(b -> b.annotationDirective("EXCLUDE")));
         rejected(400, "InvalidRequest", () -> put("n", "x", b -> b.key("copy")));

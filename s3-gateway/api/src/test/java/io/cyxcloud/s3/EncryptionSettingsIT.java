@@ -36,7 +36,8 @@ class EncryptionSettingsIT {
                     SSE_C + "algorithm", "AES256",
                     SSE_C + "key", Base64.getEncoder().encodeToString(new byte[32]),
                     SSE_C + "key-md5",
-                            Base64.getEncoder().encodeToString(MessageDigests.md5().digest(new byte[32])));
+                            Base64.getEncoder()
+                                    .encodeToString(MessageDigests.md5().digest(new byte[32])));
 
     @TempDir private static Path directory;
     private static LoopbackGateway gateway;

@@ -253,7 +253,8 @@ class MultipartUploadIT {
                                         .sseCustomerAlgorithm("AES256")
                                         .sseCustomerKey(base64.encodeToString(key))
                                         .sseCustomerKeyMD5(
-                                                base64.encodeToString(MessageDigests.md5().digest(key))))
+                                                base64.encodeToString(
+                                                        MessageDigests.md5().digest(key))))
                         .uploadId();
         assertThat(getPart(encrypted, 1).body()).contains("InvalidRequest", "customer-provided");
     }

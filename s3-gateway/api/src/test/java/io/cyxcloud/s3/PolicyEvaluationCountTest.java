@@ -84,7 +84,9 @@ class PolicyEvaluationCountTest {
     @Test
     void eachKeyOfDeleteObjectsIsEvaluatedOnce() throws IOException {
         String body = "<Delete>" + "<Object><Key>k</Key></Object>".repeat(5) + "</Delete>";
-        String md5 = Base64.getEncoder().encodeToString(MessageDigests.md5().digest(body.getBytes(UTF_8)));
+        String md5 =
+                Base64.getEncoder()
+                        .encodeToString(MessageDigests.md5().digest(body.getBytes(UTF_8)));
         Map<String, String> headers = Map.of("host", "localhost", "content-md5", md5);
         assertThat(evaluations(gateway, "POST", "/open?delete", headers, body)).isEqualTo(5);
     }

@@ -218,7 +218,10 @@ class PostObjectIT {
         assertThat(response.body())
                 .contains("<PostResponse>", "<Bucket>forms</Bucket>", "<Key>user/día.txt</Key>");
         assertThat(response.headers().firstValue("ETag"))
-                .contains("\"" + Hashes.hex(MessageDigests.md5().digest("text".getBytes(UTF_8))) + "\"");
+                .contains(
+                        "\""
+                                + Hashes.hex(MessageDigests.md5().digest("text".getBytes(UTF_8)))
+                                + "\"");
         assertThat(stored("user/día.txt").asUtf8String()).isEqualTo("text");
         assertThat(stored("user/día.txt").response().contentType()).isEqualTo("text/plain");
         assertThat(s3.getObjectTagging(b -> b.bucket(BUCKET).key("user/día.txt")).tagSet())

@@ -141,7 +141,8 @@ class S3GatewayIT {
                     s3.putObject(
                             b -> b.bucket(BUCKET).key("sizes/" + size),
                             RequestBody.fromBytes(body));
-            assertThat(put.eTag()).isEqualTo("\"" + Hashes.hex(MessageDigests.md5().digest(body)) + "\"");
+            assertThat(put.eTag())
+                    .isEqualTo("\"" + Hashes.hex(MessageDigests.md5().digest(body)) + "\"");
             assertThat(get("sizes/" + size)).as("%d bytes", size).isEqualTo(body);
         }
     }

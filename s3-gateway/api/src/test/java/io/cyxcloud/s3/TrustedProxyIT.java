@@ -86,7 +86,8 @@ class TrustedProxyIT {
                                         .sseCustomerAlgorithm("AES256")
                                         .sseCustomerKey(base64.encodeToString(key))
                                         .sseCustomerKeyMD5(
-                                                base64.encodeToString(MessageDigests.md5().digest(key)))
+                                                base64.encodeToString(
+                                                        MessageDigests.md5().digest(key)))
                                         .overrideConfiguration(o ->
                                                 o.putHeader("X-Forwarded-For", "203.0.113.9")
                                                         .putHeader("X-Forwarded-Proto", protocol)),

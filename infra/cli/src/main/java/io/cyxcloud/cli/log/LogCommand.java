@@ -12,7 +12,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Shows the last status of the checkpoint leader, and groups the commands that maintain the log. */
+/**
+ * Shows the last status of the checkpoint leader, and groups the commands that maintain the log.
+ */
 @Command(
         name = "log",
         description = "Show, checkpoint, export or replay the event log.",

@@ -172,7 +172,8 @@ public final class MachineCommand implements Callable<Integer> {
                     boolean noWait,
             @Option(
                             names = "--cancel",
-                            description = "Return a draining or drained machine or disk to service.")
+                            description =
+                                    "Return a draining or drained machine or disk to service.")
                     boolean cancel)
             throws IOException, InterruptedException {
         if (cancel) {

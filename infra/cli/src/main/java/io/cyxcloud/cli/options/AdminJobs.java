@@ -165,8 +165,7 @@ public final class AdminJobs {
         try {
             var _ = request.get(CANCEL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException | InterruptedException e) {
-            System.err.println(
-                    "cyxcloud: job " + id + " may still be running; see 'cyxcloud job'");
+            System.err.println("cyxcloud: job " + id + " may still be running; see 'cyxcloud job'");
         }
     }
 }

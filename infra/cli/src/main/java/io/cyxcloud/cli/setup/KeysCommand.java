@@ -208,7 +208,8 @@ public final class KeysCommand implements Callable<Integer> {
                     @Nullable Path next,
             @Option(
                             names = "--remove",
-                            description = "Remove it. The key file then holds the keys unencrypted.")
+                            description =
+                                    "Remove it. The key file then holds the keys unencrypted.")
                     boolean remove)
             throws IOException, InterruptedException {
         if (remove == (next != null)) {

@@ -70,7 +70,9 @@ public final class TopicsCommand implements Callable<Integer> {
                         "Kafka principal of each role. Without {role}, all roles share one (default: ${DEFAULT-VALUE}).")
         private String principals = PRINCIPALS;
 
-        @Option(names = "--script", description = "Print kafka-topics.sh and kafka-acls.sh commands.")
+        @Option(
+                names = "--script",
+                description = "Print kafka-topics.sh and kafka-acls.sh commands.")
         private boolean script;
     }
 

@@ -60,7 +60,9 @@ class JobCommandTest {
     }
 
     private int cancel(JobState state) throws IOException {
-        var job = new JobApi.Job(ID, "RESTORE", "", "root", state, "", false, 0, 0, 0, 0, 0, "", null);
+        var job =
+                new JobApi.Job(
+                        ID, "RESTORE", "", "root", state, "", false, 0, 0, 0, 0, 0, "", null);
         byte[] body = Json.MAPPER.writeValueAsBytes(job);
         server.createContext(Endpoint.PREFIX + JobApi.CANCEL.path(), call -> respond(call, body));
         String[] arguments = {

@@ -46,7 +46,13 @@ class KeysCommandTest {
         assertThat(run(lock)).isEqualTo(1);
         assertThat(errors.toString()).contains("is locked");
         String[] unlock = {
-            "keys", "passphrase", "--remove", "--key-file", file.toString(), "--current", passphrase.toString()
+            "keys",
+            "passphrase",
+            "--remove",
+            "--key-file",
+            file.toString(),
+            "--current",
+            passphrase.toString()
         };
         assertThat(run("keys", "passphrase", "--key-file", file.toString())).isEqualTo(1);
         assertThat(errors.toString()).contains("either --new or --remove");
@@ -90,7 +96,8 @@ class KeysCommandTest {
         after.unwrap(own).close();
         after.named("tenant", "").unwrap(named).close();
         assertThat(run("keys", "--key-file", file)).isZero();
-        assertThat(run("keys", "update", "--status=disabled", "--key-file", file, "nobody")).isEqualTo(1);
+        assertThat(run("keys", "update", "--status=disabled", "--key-file", file, "nobody"))
+                .isEqualTo(1);
         assertThat(errors.toString()).contains("key nobody does not exist");
     }
 
@@ -119,7 +126,8 @@ class KeysCommandTest {
         assertThat(
                         run(
                                 "keys",
-                                "passphrase", "--remove",
+                                "passphrase",
+                                "--remove",
                                 "--key-file",
                                 file.toString(),
                                 "--current",

@@ -81,7 +81,8 @@ final class TestProvider implements AutoCloseable {
         Query form = Query.parse(new String(call.getRequestBody().readAllBytes(), UTF_8));
         Grant grant = grants.remove(String.valueOf(form.first("code")));
         byte[] hash =
-                MessageDigests.sha256().digest(String.valueOf(form.first("code_verifier")).getBytes(UTF_8));
+                MessageDigests.sha256()
+                        .digest(String.valueOf(form.first("code_verifier")).getBytes(UTF_8));
         String client =
                 "Basic " + Base64.getEncoder().encodeToString("console:secret".getBytes(UTF_8));
         if (grant == null

@@ -187,7 +187,8 @@ class UserIT {
         ok("policy", "detach", "--inline", "--group", "testers", "reads");
         ok("group", "remove", "testers");
         Files.writeString(file, "{\"Statement\": {\"Effect\": \"Allow\"}}");
-        assertFails("A statement needs either", "policy", "attach", "ben", "reads", "--inline=" + file);
+        assertFails(
+                "A statement needs either", "policy", "attach", "ben", "reads", "--inline=" + file);
     }
 
     /** Uses the AWS IAM client to create a user, grant it access to Ann's bucket, and delete it. */

@@ -36,7 +36,12 @@ class ExternalKafkaIT {
                                 directory.resolve("c"), "c_", kafka.settings("admin"))) {
             kafka.runAsAdmin(
                     planned.runWithoutCluster(
-                            "topics", "create", "--dry-run", "--script", "--principal", "User:tenant"));
+                            "topics",
+                            "create",
+                            "--dry-run",
+                            "--script",
+                            "--principal",
+                            "User:tenant"));
             planned.start();
             other.start();
             try (TestBucketClient first = planned.bucket("shared");

@@ -13,9 +13,7 @@ public record LogConfig(
                                 + " if all brokers are")
                 @Default("30s")
                 Duration backupEvery,
-        @Doc("longest time between checkpoints while the metadata changes")
-                @Default("6h")
-                @Internal
+        @Doc("longest time between checkpoints while the metadata changes") @Default("6h") @Internal
                 Duration checkpointEvery,
         @Doc("how long records stay in Kafka, unless log.retentionSize or a purge ends it early")
                 @Default("1d")

@@ -6,6 +6,7 @@ import io.cyxcloud.events.integrity.BindingEvent.LogCreated;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.runtime.config.CyxConfig;
@@ -42,8 +43,8 @@ public final class LogGuard implements AutoCloseable {
     private final KafkaAccess kafka;
     private final List<Path> directories;
     private final Admin admin;
+    private final BackgroundThread thread = new BackgroundThread("log-guard");
     private volatile String logId = "";
-    private volatile boolean isClosed;
 
     private LogGuard(KafkaAccess kafka, List<Path> directories) {
         this.kafka = kafka;
@@ -81,7 +82,7 @@ public final class LogGuard implements AutoCloseable {
             guard.close();
             throw e;
         }
-        Thread.ofPlatform().daemon().name("log-guard").start(() -> guard.watch(context));
+        guard.thread.start(() -> guard.watch(context));
         return guard;
     }
 
@@ -101,7 +102,7 @@ public final class LogGuard implements AutoCloseable {
 
     @Override
     public void close() {
-        isClosed = true;
+        thread.stop(Duration.ZERO);
         admin.close(Duration.ZERO);
     }
 
@@ -115,17 +116,16 @@ public final class LogGuard implements AutoCloseable {
                         .formatted(ADVICE));
     }
 
-    private void watch(ProcessContext context) {
+    private void watch(ProcessContext context) throws InterruptedException {
         try {
-            do {
-                Thread.sleep(CHECK_INTERVAL);
+            while (thread.pause(CHECK_INTERVAL)) {
                 Optional<String> other = currentId().filter(id -> !id.equals(logId));
                 if (other.isPresent()) {
                     bind(other.get());
                 }
-            } while (!isClosed);
-        } catch (IOException | InterruptedException | RuntimeException e) {
-            if (!isClosed) {
+            }
+        } catch (IOException | RuntimeException e) {
+            if (!thread.isStopping()) {
                 context.roleFailed(String.valueOf(e.getMessage()));
             }
         }

@@ -171,8 +171,7 @@ public final class StorePurgeAgent implements AutoCloseable {
             }
             try {
                 sent = report(current, sent, isRefreshDue);
-                refreshNs =
-                        isRefreshDue ? System.nanoTime() + REFRESH_EVERY.toNanos() : refreshNs;
+                refreshNs = isRefreshDue ? System.nanoTime() + REFRESH_EVERY.toNanos() : refreshNs;
             } catch (IOException | RuntimeException e) {
                 if (worker.isStopping()) {
                     return;

@@ -38,7 +38,8 @@ record KnownDigests(ObjectVersion version, long offset, long length) {
         String identity = version.etag() + " " + offset + " " + length;
         return known != null
                 ? known
-                : Hashes.hex(MessageDigests.md5().digest(identity.getBytes(StandardCharsets.UTF_8)));
+                : Hashes.hex(
+                        MessageDigests.md5().digest(identity.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns the checksum of the range's bytes in Base64, or null if it takes a read. */

@@ -331,9 +331,12 @@ public final class RawS3Client implements AutoCloseable {
                         ? Map.of()
                         : Map.of(
                                 "content-md5",
-                                Base64.getEncoder().encodeToString(MessageDigests.md5().digest(body)));
+                                Base64.getEncoder()
+                                        .encodeToString(MessageDigests.md5().digest(body)));
         Exchange exchange =
-                begin(request.withHeaders(digest), Hashes.hex(MessageDigests.sha256().digest(body)));
+                begin(
+                        request.withHeaders(digest),
+                        Hashes.hex(MessageDigests.sha256().digest(body)));
         var _ =
                 !Set.of("PUT", "POST").contains(request.method())
                         ? exchange.request().end()
