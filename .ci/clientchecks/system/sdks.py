@@ -174,6 +174,8 @@ def javascript_checks(npm, endpoint, tree, big, work):
     if "CYX_CONSOLE" in os.environ:
         check("the admin API with curl", admin_api)
     if shutil.which("chromium") and "CYX_CONSOLE" in os.environ:
+        if "CYX_DATA" in os.environ:  # Otherwise the first `bench fill` would take minutes to start.
+            check("console: build the benchmarks", lambda: run(CYXCLOUD, "bench", "--help"))
         check("console: shared.js reports its outcomes", lambda: console("shared.js"))
         if LONG:
             check("console: server.test.js reports its outcomes", lambda: console("server.test.js"))

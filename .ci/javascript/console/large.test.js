@@ -9,7 +9,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {test} from 'node:test';
 import {promisify} from 'node:util';
-import {as, createBucket, LONG, read, root, s3} from './harness.js';
+import {as, createBucket, eventually, LONG, read, root, s3} from './harness.js';
 
 const {env} = process;
 const MANY_KEYS = LONG ? 1_000_000 : 120;
@@ -24,21 +24,16 @@ const median = values => values.toSorted((a, b) => a - b)[values.length >> 1];
 async function bucketOf(count) {
   const Bucket = await createBucket('keys');
   const copies = count - 1;
-  await s3.putObject({Bucket, Key: 'object', Body: 'x'});
+  const putSource = () => s3.putObject({Bucket, Key: 'object', Body: 'x'});
   if (env.CYX_DATA && env.CYX_CLI) {
-    await promisify(execFile)(env.CYX_CLI, [
-      'bench',
-      'fill',
-      '--data',
-      env.CYX_DATA,
-      '--bucket',
-      Bucket,
-      '--source',
-      'object',
-      '--copies',
-      String(copies),
-    ]);
+    const options = [`--data=${env.CYX_DATA}`, `--bucket=${Bucket}`, '--source=object', `--copies=${copies}`];
+    // The command needs an inline source, and the packer moves it after ten seconds.
+    await eventually(async () => {
+      await putSource();
+      await promisify(execFile)(env.CYX_CLI, ['bench', 'fill', ...options]);
+    });
   } else {
+    await putSource();
     let next = 0;
     await Promise.all(
       Array.from({length: 48}, async () => {
