@@ -172,9 +172,7 @@ public record CyxConfig(
                     Map<String, String> regions,
             @Doc(
                             "writes are rejected until this many disks have ever joined, so that a new"
-                                    + " cluster's first data does not get the scheme of a smaller one."
-                                    + " A separate metadata role must set it, and serves a log only if"
-                                    + " more than half as many disks belong to that log")
+                                    + " cluster's first data does not get the scheme of a smaller one")
                     @Default("1")
                     @Range(min = 1, max = 10_000)
                     int disksMin) {}
