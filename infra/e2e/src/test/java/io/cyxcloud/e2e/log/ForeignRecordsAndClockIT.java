@@ -89,15 +89,14 @@ class ForeignRecordsAndClockIT {
                 ForeignProducer producer = new ForeignProducer(kafka(cluster))) {
             assertThat(objects.get("before")).isEqualTo(TestBucketClient.content("before", SIZE));
             assertThat(objects.get("after")).isEqualTo(TestBucketClient.content("after", SIZE));
-            assertThat(cli(1, "status"))
-                    .contains(foreign.size() + " foreign records", "30 days ahead of log time");
+            awaitStatus(1, foreign.size() + " foreign records", "30 days ahead of log time");
             assertThat(cli(0, "quarantine", foreign.get(2))).contains("hello", "cyx-event-id");
             otherReadersSkipForeignRecords(cluster);
 
             assertThat(cli(0, "quarantine", "--ack"))
                     .contains(foreign.size() + " quarantined records");
             assertThat(cli(0, "log", "confirm-clock")).startsWith("Confirmed");
-            awaitHealthy();
+            awaitStatus(0, "HEALTHY");
             assertThat(quarantined()).isEmpty();
 
             asOfReadsSurvive(
@@ -107,13 +106,13 @@ class ForeignRecordsAndClockIT {
                         producer.stampObjectPartitions(System.currentTimeMillis() + YEAR_MS);
                         return null;
                     });
-            awaitHealthy();
+            awaitStatus(0, "HEALTHY");
             replayMatches();
             retentionPassesARecordFromTheFuture(kafka(cluster), producer);
 
             producer.writeNewer(Topics.IDENTITY_COMMANDS);
             awaitUpgradeAlert(kafka(cluster));
-            assertThat(cli(2, "status")).contains("upgrade all metadata instances");
+            awaitStatus(2, "upgrade all metadata instances");
         }
     }
 
@@ -219,10 +218,11 @@ class ForeignRecordsAndClockIT {
         }
     }
 
-    private void awaitHealthy() {
+    /** The command has a time limit, and reports what it could not read as unknown. */
+    private void awaitStatus(int exitCode, String... texts) {
         await().atMost(WAIT_MAX)
                 .pollInterval(Duration.ofSeconds(1))
-                .untilAsserted(() -> assertThat(cli(0, "status")).contains("HEALTHY"));
+                .untilAsserted(() -> assertThat(cli(exitCode, "status")).contains(texts));
     }
 
     private List<String> quarantined() {
