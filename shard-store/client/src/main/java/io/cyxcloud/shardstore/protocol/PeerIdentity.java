@@ -62,7 +62,7 @@ public record PeerIdentity(PeerRole role, String name) {
 
     /**
      * Returns the identity under which a node serves this peer's background work. A gateway becomes
-     * a worker, which has the same shard permissions but yields to requests.
+     * a worker, which yields to requests.
      */
     public PeerIdentity inBackground() {
         return role == PeerRole.GATEWAY ? new PeerIdentity(PeerRole.WORKER, name) : this;

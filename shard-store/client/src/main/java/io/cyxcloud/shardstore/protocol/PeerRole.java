@@ -49,8 +49,9 @@ public enum PeerRole {
     /** Returns whether the role may list and verify shards. */
     public boolean mayInspect() {
         return switch (this) {
-            case DISK, METADATA, REPAIR, OPERATOR, CONSOLE -> true;
-            case GATEWAY, RELAY, WORKER -> false;
+            // A worker rewrites backup files, whose shards only a listing finds after a recovery.
+            case DISK, METADATA, REPAIR, OPERATOR, CONSOLE, WORKER -> true;
+            case GATEWAY, RELAY -> false;
             case BROKER, PROJECTION, NOTIFICATIONS, ANALYST -> false;
         };
     }

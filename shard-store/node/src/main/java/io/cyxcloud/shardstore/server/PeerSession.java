@@ -23,6 +23,7 @@ final class PeerSession {
     private static final Logger LOG = LoggerFactory.getLogger(PeerSession.class);
 
     private final ShardServerContext scope;
+    private final PeerIdentity certified;
     private final InFlightBudget budget;
     private final ConcurrentHashMap<Long, ServedUpload> uploads = new ConcurrentHashMap<>();
     private volatile PeerIdentity peer;
@@ -30,6 +31,7 @@ final class PeerSession {
 
     PeerSession(ShardServerContext scope, PeerIdentity peer) {
         this.scope = scope;
+        this.certified = peer;
         this.peer = peer;
         ServerLimits limits = scope.limits();
         budget =
@@ -37,9 +39,8 @@ final class PeerSession {
                         limits.requestsPerConnectionMax(), limits.bytesPerConnectionMax());
     }
 
-    /** Applies the client's HELLO, which precedes its requests. */
+    /** Applies the client's HELLO, which precedes its requests. It changes no permission. */
     void onHello(Frame.Hello hello) {
-        PeerIdentity certified = peer;
         peer = hello.isBackground() ? certified.inBackground() : certified;
     }
 
@@ -87,7 +88,7 @@ final class PeerSession {
 
     /** Returns a description of the request if the peer's role does not permit it. */
     private @Nullable String forbidden(Frame.RequestStart request) {
-        PeerRole role = peer.role();
+        PeerRole role = certified.role();
         return switch (request) {
             case Frame.PutBegin _, Frame.UploadStep _ -> role.mayPut() ? null : "store shards";
             case Frame.Get _ -> role.mayGet() ? null : "read shards";

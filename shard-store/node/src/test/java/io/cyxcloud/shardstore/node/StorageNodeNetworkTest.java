@@ -177,7 +177,7 @@ final class StorageNodeNetworkTest {
                         authority.issue("disk", "n1"));
         InMemoryShardEventSink log = new InMemoryShardEventSink();
         LocalNodes local = new LocalNodes();
-        List<String> roles = List.of("gateway", "gateway", "repair");
+        List<String> roles = List.of("gateway", "gateway", "worker");
         try (NetThreads threads = new NetThreads(1, "test");
                 StorageNode _ =
                         StorageNode.start(
@@ -198,6 +198,12 @@ final class StorageNodeNetworkTest {
                                 transport == Transport.AUTO ? local : new LocalNodes())) {
                     var missing = client.get(ID, at, new ShardId(SHARD.chunk(), i), 0, 1);
                     assertThat(missing).failsWithin(20, TimeUnit.SECONDS);
+                    if (transport != Transport.AUTO) {
+                        var listing = client.list(ID, at, ShardRange.all(), 1);
+                        assertThat(listing.handle((_, failure) -> failure == null).join())
+                                .as("whether client %d may list shards", i)
+                                .isEqualTo(roles.get(i).equals("worker"));
+                    }
                 }
             }
             await().until(() -> log.events.size() == roles.size());
@@ -205,7 +211,7 @@ final class StorageNodeNetworkTest {
         assertThat(log.events)
                 .map(event -> ((ShardMissing) event).reporter())
                 .containsExactlyInAnyOrder(
-                        "cyx://gateway/c0", "cyx://worker/c1", "cyx://repair/c2");
+                        "cyx://gateway/c0", "cyx://worker/c1", "cyx://worker/c2");
     }
 
     private static StorageNode start(StorageNodeConfig config, NetThreads threads)
