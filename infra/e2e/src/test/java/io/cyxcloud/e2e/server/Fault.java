@@ -40,7 +40,7 @@ enum Fault {
     BLOCKED_PORT(Scope.NETWORK, on -> on.blockPort("DROP")),
     REFUSED_PORT(Scope.NETWORK, on -> on.blockPort("REJECT")),
     CUT_LINK(Scope.NETWORK, Injection::cutLink),
-    CUT_LINK_THEN_FROZEN_LOG(Scope.NETWORK, Injection::cutLinkThenFreezeLog),
+    CUT_LINK_THEN_FROZEN_LOG(Scope.NETWORK_AND_DISK, Injection::cutLinkThenFreezeLog),
     FLAPPING_LINK(Scope.NETWORK, Injection::flapLink),
     PACKET_LOSS(Scope.NETWORK, Injection::losePackets);
 
@@ -49,6 +49,8 @@ enum Fault {
         DISK,
         MACHINE,
         NETWORK,
+        /** The cluster must recover from both, but has no bound for two faults at once. */
+        NETWORK_AND_DISK,
         HANDOVER,
         CLUSTER
     }
@@ -82,7 +84,7 @@ enum Fault {
     }
 
     boolean appliesTo(Layout layout) {
-        return layout.machineCount() > 1 || (scope != Scope.NETWORK && scope != Scope.HANDOVER);
+        return layout.machineCount() > 1 || EnumSet.of(Scope.DISK, Scope.MACHINE, Scope.CLUSTER).contains(scope);
     }
 
     /** Returns whether the outage is within the target. There is none while no server runs. */
@@ -92,7 +94,7 @@ enum Fault {
             case DISK, NETWORK -> isShort;
             case MACHINE -> isShort || layout.machineCount() == 1;
             case HANDOVER -> outage.toMillis() <= 3_000 && failedCount == 0;
-            case CLUSTER -> true;
+            case CLUSTER, NETWORK_AND_DISK -> true;
         };
     }
 }

@@ -217,7 +217,7 @@ record Injection(
         cluster.healNetwork();
     }
 
-    /** The excluded end of the link must take over from the other. */
+    /** The excluded end of the link must return, because the log needs its vote. */
     void cutLinkThenFreezeLog() throws Exception {
         Machine peer = withdrawLink();
         drop(List.of(peer), "");
