@@ -262,7 +262,8 @@ public final class ClusterStatusReader implements AutoCloseable {
                 log,
                 logReplicas.orElse(null),
                 alerts.stream().distinct().toList(),
-                HealthVerdict.of(unknown, findings.get()));
+                HealthVerdict.of(unknown, findings.get()),
+                config.cluster().disksMin());
     }
 
     @Override

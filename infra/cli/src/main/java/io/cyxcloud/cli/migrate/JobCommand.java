@@ -51,7 +51,8 @@ public final class JobCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (prefix != null) {
+        // Reports, such as audits, have random ids.
+        if (prefix != null && !prefix.matches("[0-9a-f-]+")) {
             requireKnownKind(prefix);
         }
         try (AdminClient client = admin.open("job")) {
@@ -78,7 +79,7 @@ public final class JobCommand implements Callable<Integer> {
         if (kinds.stream().noneMatch(kind -> kind.startsWith(start) || start.startsWith(kind))) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "'%s' is not a subcommand, and job ids start with one of %s"
+                    "'%s' is not a subcommand, and job ids are hexadecimal or start with one of %s"
                             .formatted(start, String.join(", ", kinds)));
         }
     }

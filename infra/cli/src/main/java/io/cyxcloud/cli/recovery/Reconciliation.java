@@ -51,7 +51,7 @@ record Reconciliation(
         @Override
         public String toString() {
             if (!rebuilt) {
-                return "No loss was detected, and nothing was changed. --force rebuilds anyway.";
+                return "No loss was detected in this log, and nothing was changed. --force rebuilds anyway.\nIf it has replaced a lost log, stop all roles, empty the brokers, and give this command the disks' directories.";
             }
             String lost =
                     report == null

@@ -105,9 +105,10 @@ public final class TopicsCommand implements Callable<Integer> {
             return 0;
         }
         CyxConfig.Kafka kafka = options.loadWithConfiguredWait().kafka();
+        List<String> created;
         try (BrokerLink broker = new BrokerLink(kafka)) {
             broker.awaitBroker();
-            List<String> created = broker.createTopics();
+            created = broker.createTopics();
             created.forEach(name -> System.out.println("created " + name));
             if (created.isEmpty()) {
                 System.out.println("all topics exist");
@@ -119,6 +120,10 @@ public final class TopicsCommand implements Callable<Integer> {
                     LogGuard.declareNewCluster(BrokerLink.access(kafka))
                             ? "the log begins a new cluster"
                             : "the log already belongs to a cluster");
+        } else if (created.contains(Topics.LOG_BINDINGS.name())) {
+            System.out.println(
+                    "the log is empty, and is not served yet. For a new cluster, repeat this"
+                            + " command with --new-cluster. For a lost log, run 'cyxcloud recover'");
         }
         return 0;
     }

@@ -84,7 +84,8 @@ enum Fault {
     }
 
     boolean appliesTo(Layout layout) {
-        return layout.machineCount() > 1 || EnumSet.of(Scope.DISK, Scope.MACHINE, Scope.CLUSTER).contains(scope);
+        return layout.machineCount() > 1
+                || EnumSet.of(Scope.DISK, Scope.MACHINE, Scope.CLUSTER).contains(scope);
     }
 
     /** Returns whether the outage is within the target. There is none while no server runs. */

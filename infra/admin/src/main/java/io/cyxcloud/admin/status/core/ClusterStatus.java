@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param alerts active conditions that need an operator
  * @param findings unavailable if the log or metadata could not be read, and degraded if the
  *     reader's machine knows of a fault
+ * @param disksMin the number of disks that must have joined before a write is accepted
  */
 public record ClusterStatus(
         long atMs,
@@ -42,7 +43,8 @@ public record ClusterStatus(
         CheckpointStatus log,
         @Nullable LogRedundancy logReplicas,
         List<Alert> alerts,
-        HealthVerdict findings) {
+        HealthVerdict findings,
+        int disksMin) {
     public ClusterStatus {
         nodes = List.copyOf(nodes);
         repairs = List.copyOf(repairs);
@@ -65,7 +67,8 @@ public record ClusterStatus(
                 CheckpointStatus.NONE,
                 null,
                 List.of(),
-                findings);
+                findings,
+                0);
     }
 
     /** Returns whether some values are the last known ones, rather than current. */
@@ -82,8 +85,14 @@ public record ClusterStatus(
                         ? List.of(
                                 "the log's redundancy is unknown: its controller did not describe the replicas")
                         : List.of();
+        List<String> tooFew =
+                map.nodes().size() < disksMin
+                        ? List.of(
+                                "writes are rejected: only %d of %d disks (cluster.disksMin) have joined"
+                                        .formatted(map.nodes().size(), disksMin))
+                        : List.of();
         return findings.and(HealthVerdict.of(map, nodes, redundancy))
-                .and(HealthVerdict.of(List.of(), unknown))
+                .and(HealthVerdict.of(tooFew, unknown))
                 .with(alerts);
     }
 

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads an HTTP response from a thread that may block. Not thread-safe. */
 public final class ResponseStream extends InputStream {
     static final int IDLE_SECONDS_MAX = 180;
+    private static final int ERROR_BUFFERS_AHEAD = 8;
     private static final int ERROR_BYTES_MAX = 64 << 10;
 
     /** Lets the event loop deliver what has already arrived. */
@@ -53,11 +54,18 @@ public final class ResponseStream extends InputStream {
                         response.fetch(1);
                     }
                 })
-                .exceptionHandler(failure -> arrived.add(Future.failedFuture(failure)))
+                .exceptionHandler(failure -> {
+                    complete = true;
+                    arrived.add(Future.failedFuture(failure));
+                })
                 .endHandler(_ -> {
                     complete = true;
                     arrived.add(Future.succeededFuture(Buffer.buffer()));
                 });
+        // A server that rejects an upload may close the connection, which fails a paused response.
+        if (response.statusCode() / 100 != 2) {
+            response.fetch(ERROR_BUFFERS_AHEAD);
+        }
     }
 
     /** Opens a request on an event loop, and sends it without a body. */

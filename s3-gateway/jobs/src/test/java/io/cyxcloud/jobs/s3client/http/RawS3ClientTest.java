@@ -2,17 +2,26 @@ package io.cyxcloud.jobs.s3client.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.s3.auth.core.RequestSigner;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.io.Writer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 class RawS3ClientTest {
     private static final byte[] RESPONSE =
@@ -50,6 +59,49 @@ class RawS3ClientTest {
                 partial.get().close();
                 assertThat(requests.readLine()).isNull();
             }
+        }
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void reportsTheErrorOfAServerThatClosesDuringAnUpload(@TempDir Path directory)
+            throws Exception {
+        var signer = new RequestSigner("key", "secret", null, "us-east-1", "s3");
+        String error = "<Error><Code>SlowDown</Code><Message>too few disks</Message></Error>";
+        Path body = Files.write(directory.resolve("body"), new byte[1 << 20]);
+        CountDownLatch closed = new CountDownLatch(1);
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+                var file = FileChannel.open(body);
+                var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var client =
+                        RawS3Client.ofGateway(
+                                URI.create("http://127.0.0.1:" + server.getLocalPort()),
+                                signer,
+                                null)) {
+            // The sender is busy from its second piece until the connection has ended.
+            AtomicInteger pieces = new AtomicInteger();
+            RawS3Client.Meter busy =
+                    _ -> {
+                        if (pieces.incrementAndGet() > 2) {
+                            await().until(() -> closed.getCount() == 0);
+                        }
+                    };
+            S3Request put = S3Request.of("PUT", "bucket", "key");
+            var upload = threads.submit(() -> client.upload(put, file, 1 << 20, busy));
+            try (Socket connection = server.accept()) {
+                var request =
+                        new BufferedReader(
+                                new InputStreamReader(connection.getInputStream(), UTF_8));
+                awaitRequest(request);
+                String response = "HTTP/1.1 503 No\r\ncontent-length: %d\r\n\r\n%s";
+                connection
+                        .getOutputStream()
+                        .write(response.formatted(error.length(), error).getBytes(UTF_8));
+                connection.shutdownOutput();
+                var _ = request.transferTo(Writer.nullWriter());
+            }
+            closed.countDown();
+            assertThatThrownBy(upload::get).hasMessageContaining("too few disks");
         }
     }
 
