@@ -93,10 +93,8 @@ class RawS3ClientTest {
                         new BufferedReader(
                                 new InputStreamReader(connection.getInputStream(), UTF_8));
                 awaitRequest(request);
-                String response = "HTTP/1.1 503 No\r\ncontent-length: %d\r\n\r\n%s";
-                connection
-                        .getOutputStream()
-                        .write(response.formatted(error.length(), error).getBytes(UTF_8));
+                String head = "HTTP/1.1 503 No\r\ncontent-length: " + error.length() + "\r\n\r\n";
+                connection.getOutputStream().write((head + error).getBytes(UTF_8));
                 connection.shutdownOutput();
                 var _ = request.transferTo(Writer.nullWriter());
             }
