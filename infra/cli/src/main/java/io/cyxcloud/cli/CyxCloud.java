@@ -263,8 +263,7 @@ public final class CyxCloud {
                 && line.getCommand() instanceof Callable
                 && !line.getSubcommands().isEmpty()) {
             err.println("Omit 'list': '" + line.getCommandSpec().qualifiedName() + "' lists.");
-        } else {
-            var _ = UnmatchedArgumentException.printSuggestions(failure, err);
+        } else if (!UnmatchedArgumentException.printSuggestions(failure, err)) {
             err.println("Try '" + line.getCommandSpec().qualifiedName() + " --help'.");
         }
         return EXIT_USAGE;
