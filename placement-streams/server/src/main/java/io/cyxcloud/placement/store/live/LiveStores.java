@@ -55,6 +55,7 @@ public final class LiveStores implements AutoCloseable {
     private final Map<TopicPartition, StoreSlot> slots = new ConcurrentHashMap<>();
     private final StoreMaintenance maintenance;
     private final Thread thread;
+    private volatile boolean isClosed;
 
     /**
      * Creates the stores without touching the state directory.
@@ -168,8 +169,10 @@ public final class LiveStores implements AutoCloseable {
         maintenance.purge();
     }
 
+    /** Opens no store from now on, even for a stream thread that was abandoned and still runs. */
     @Override
     public void close() {
+        isClosed = true;
         thread.interrupt();
         stop();
         try {
@@ -237,7 +240,8 @@ public final class LiveStores implements AutoCloseable {
                                         root.resolve(store + "-" + partition),
                                         settings.stateDir().resolve(settings.applicationId()),
                                         changelog),
-                                context));
+                                context,
+                                () -> isClosed));
     }
 
     private static boolean isStandby(StateStoreContext task) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,7 @@ final class StoreSlot {
     private final String store;
     private final StoreDirectory directory;
     private final StoreContext context;
+    private final BooleanSupplier isClosed;
     private volatile @Nullable DurableStore open;
     private volatile String progress = "";
     private volatile String failure = "";
@@ -37,7 +39,18 @@ final class StoreSlot {
     private long preparedNs;
     private long usedNs = System.nanoTime();
 
-    StoreSlot(String store, StoreDirectory directory, StoreContext context) {
+    /**
+     * Creates a slot.
+     *
+     * @param isClosed whether the instance has stopped; a store prepared after that would keep the
+     *     directory locked for the next instance in this process
+     */
+    StoreSlot(
+            String store,
+            StoreDirectory directory,
+            StoreContext context,
+            BooleanSupplier isClosed) {
+        this.isClosed = isClosed;
         this.store = store;
         this.directory = directory;
         this.context = context;
@@ -56,6 +69,7 @@ final class StoreSlot {
     synchronized void beginPreparation(String task) {
         usedNs = System.nanoTime();
         if (open == null
+                && !isClosed.getAsBoolean()
                 && preparing == null
                 && (prepared == null || isOlder(preparedNs, WANTED_FOR))) {
             discardPrepared();
@@ -201,6 +215,9 @@ final class StoreSlot {
 
     private synchronized void finishPreparation(@Nullable DurableStore ready) {
         prepared = ready;
+        if (isClosed.getAsBoolean()) {
+            discardPrepared();
+        }
         preparedNs = System.nanoTime();
         preparing = null;
         progress = "";

@@ -134,6 +134,19 @@ class LiveStoresTest {
     }
 
     @Test
+    void aThreadThatOutlivesItsInstanceLeavesTheStoreToTheNext() throws Exception {
+        write("a", "1");
+        slot.close(store);
+        stores.close();
+        stores.prepare("rows", new TaskId(0, 0));
+        assertThat(slot.tryOpen("0_0", TIMEOUT)).isEmpty();
+
+        startInstance(stateDir);
+        open();
+        assertThat(rows()).isEqualTo(changelog.rows());
+    }
+
+    @Test
     void aStandbyLeavesItsThreadToTheOtherTasksUntilItsStoreIsPrepared() {
         slot.close(store);
         TaskId task = new TaskId(0, 0);
