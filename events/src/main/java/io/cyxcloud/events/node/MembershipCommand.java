@@ -1,5 +1,6 @@
 package io.cyxcloud.events.node;
 
+import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.NodeId;
 import java.util.List;
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Commands of {@code cyx.membership-commands}: admin commands, drain progress from chunk
- * partitions, and unreachable-node reports from gateways. Times are Unix ms.
+ * partitions, and reports from gateways. Times are Unix ms.
  */
 public sealed interface MembershipCommand {
     NodeId node();
@@ -108,6 +109,24 @@ public sealed interface MembershipCommand {
      */
     record ReportUnreachable(NodeId node, String reporter, long atMs)
             implements MembershipCommand {}
+
+    /**
+     * Reports why a gateway rejects all writes. Sent once a second while it does, and once without
+     * alerts afterwards. It decides nothing; {@code status} reads it.
+     *
+     * @param reporter unique name of the reporting process
+     */
+    record ReportRejectedWrites(String reporter, List<Alert> alerts, long atMs)
+            implements MembershipCommand {
+        public ReportRejectedWrites {
+            alerts = List.copyOf(alerts);
+        }
+
+        @Override
+        public NodeId node() {
+            return NodeId.ALL_NODES;
+        }
+    }
 
     /**
      * Reports the result of a chunk partition's scan over the shards of a draining node.

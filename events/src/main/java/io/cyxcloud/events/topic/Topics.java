@@ -127,7 +127,7 @@ public final class Topics {
     public static final Topic<MembershipCommand> MEMBERSHIP_COMMANDS =
             new Topic<>(
                     "cyx.membership-commands",
-                    "drain, maintenance and removal commands; drain progress",
+                    "drain, maintenance and removal commands; reports of gateways and drains",
                     MembershipCommand.class,
                     Partitioning.ONE,
                     TopicRetention.DAYS);

@@ -1,5 +1,8 @@
 package io.cyxcloud.admin.status;
 
+import io.cyxcloud.admin.status.core.RejectionsFold;
+import io.cyxcloud.events.node.MembershipCommand.ReportRejectedWrites;
+import io.cyxcloud.events.node.MembershipCommand;
 import static io.cyxcloud.admin.status.StatusSource.await;
 
 import io.cyxcloud.admin.quarantine.QuarantineLog;
@@ -108,6 +111,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     private final Supplier<List<String>> findings;
     private final CloseableStack sources = new CloseableStack();
     private final NodesFold nodes = new NodesFold();
+    private final RejectionsFold rejections = new RejectionsFold();
     private final StatusSource<ClusterMap> map;
     private final StatusSource<Folded> feed;
     private final StatusSource<List<Alert>> quarantine;
@@ -248,6 +252,7 @@ public final class ClusterStatusReader implements AutoCloseable {
         alerts.addAll(log.alerts(nowMs));
         logReplicas.flatMap(LogRedundancy::alert).ifPresent(alerts::add);
         pending.flatMap(PendingErasures::alert).ifPresent(alerts::add);
+        alerts.addAll(rejections.alertsBeyond(alerts, nowMs));
         return new ClusterStatus(
                 nowMs,
                 nodes.map(),
@@ -262,8 +267,7 @@ public final class ClusterStatusReader implements AutoCloseable {
                 log,
                 logReplicas.orElse(null),
                 alerts.stream().distinct().toList(),
-                HealthVerdict.of(unknown, findings.get()),
-                config.cluster().disksMin());
+                HealthVerdict.of(unknown, findings.get()));
     }
 
     @Override
@@ -325,6 +329,8 @@ public final class ClusterStatusReader implements AutoCloseable {
                                 0L,
                                 Topics.HEARTBEATS,
                                 heartbeatsMs,
+                                Topics.MEMBERSHIP_COMMANDS,
+                                heartbeatsMs,
                                 Topics.REPAIR_COMMANDS,
                                 nowMs - REPAIR_LOOKBACK.toMillis(),
                                 Topics.REPAIR_EVENTS,
@@ -354,6 +360,8 @@ public final class ClusterStatusReader implements AutoCloseable {
         private void accept(EventFeed.Entry entry) {
             switch (entry.value()) {
                 case Heartbeat heartbeat -> nodes.apply(heartbeat, entry.timestampMs());
+                case ReportRejectedWrites report -> rejections.apply(report, entry.timestampMs());
+                case MembershipCommand _ -> {}
                 case RepairScheduled command -> repairs.apply(command);
                 case IntegrityEvent event -> integrity = integrity.apply(event);
                 case PurgeEvent event -> purges = purges.apply(entry.position().offset(), event);

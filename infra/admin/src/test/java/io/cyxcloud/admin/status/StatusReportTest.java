@@ -46,8 +46,7 @@ class StatusReportTest {
                         CheckpointStatus.NONE,
                         null,
                         List.of(),
-                        HealthVerdict.of(List.of(), List.of()),
-                        1);
+                        HealthVerdict.of(List.of(), List.of()));
         assertThat(StatusReport.text(status)).contains("and 3 more that are not healthy");
     }
 }

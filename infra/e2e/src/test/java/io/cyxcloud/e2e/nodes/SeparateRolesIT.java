@@ -51,6 +51,7 @@ class SeparateRolesIT {
             CLASSES.forEach(name -> objects.put(name, NINE_CHUNKS, name));
             region.store(BUCKET, "COMPACT");
 
+            assertStatusKnowsTheSettingsOfGateways(cluster);
             assertReadableWithoutDatacenter(cluster, objects);
             assertDrainedNodeIsUnused(cluster, objects);
             region.assertShardsStayInRegion(new ChunkEventLog(cluster));
@@ -58,6 +59,22 @@ class SeparateRolesIT {
             assertEmptyLogServesNothing(cluster, directory.resolve("export").toString());
             assertBrokerKeepsPartitionsOfLostControllerLog(cluster);
         }
+    }
+
+    /** The operator's configuration has neither limit. */
+    private static void assertStatusKnowsTheSettingsOfGateways(SeparateRoles cluster)
+            throws Exception {
+        cluster.stop("gateway");
+        cluster.start("gateway", "cluster.disksMin=15", "kafka.diskFreeMin=1000000GiB");
+        Awaitility.await()
+                .atMost(TestServer.WAIT_MAX)
+                .untilAsserted(() ->
+                        assertThat(Commands.output(2, "status", cluster.option()))
+                                .contains(
+                                        "rejects writes: only 14 of 15 disks",
+                                        "new objects are being rejected"));
+        cluster.stop("gateway");
+        cluster.start("gateway");
     }
 
     private static void assertReadableWithoutDatacenter(

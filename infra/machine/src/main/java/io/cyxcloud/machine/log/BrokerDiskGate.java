@@ -1,5 +1,7 @@
 package io.cyxcloud.machine.log;
 
+import java.util.Optional;
+import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.runtime.config.CyxConfig;
@@ -50,6 +52,11 @@ public final class BrokerDiskGate implements AutoCloseable {
 
     public boolean isFull() {
         return full != null;
+    }
+
+    /** Returns an alert while new data is rejected. */
+    public Optional<Alert> alert() {
+        return Optional.ofNullable(full).flatMap(BrokerDisk::alert);
     }
 
     /**

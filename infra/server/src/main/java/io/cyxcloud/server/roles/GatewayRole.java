@@ -1,5 +1,7 @@
 package io.cyxcloud.server.roles;
 
+import java.util.stream.Stream;
+import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.log.AuditLog;
 import io.cyxcloud.events.log.EventLog;
@@ -194,6 +196,9 @@ final class GatewayRole {
             parts.add(NetSection.connectAhead(nodes, context));
         }
         BrokerDiskGate gate = parts.add(new BrokerDiskGate(config.kafka()));
+        parts.add(
+                RejectionReporter.start(
+                        context.backgroundLog(), () -> rejections(config, context, gate)));
         DataPath path =
                 new DataPath(
                         ingest(config.ingest()),
@@ -324,6 +329,14 @@ final class GatewayRole {
                 accessLog.onCompleted(request);
             }
         };
+    }
+
+    /** Returns the reasons for rejecting all writes that depend on this gateway's settings. */
+    private static List<Alert> rejections(
+            CyxConfig config, ProcessContext context, BrokerDiskGate gate) {
+        Optional<Alert> tooFew =
+                PlacedChunkDirectory.tooFewDisks(context.cluster(), config.cluster().disksMin());
+        return Stream.concat(tooFew.stream(), gate.alert().stream()).toList();
     }
 
     /** Returns why the data of a default PUT could not be stored now. */

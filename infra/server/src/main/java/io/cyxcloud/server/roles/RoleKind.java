@@ -1,5 +1,6 @@
 package io.cyxcloud.server.roles;
 
+import java.lang.management.ManagementFactory;
 import io.cyxcloud.kafka.broker.BrokerServer;
 import io.cyxcloud.kafka.recovery.ReplicaFiles;
 import io.cyxcloud.runtime.config.CyxConfig;
@@ -45,6 +46,11 @@ public enum RoleKind {
     /** Returns the name that {@code cyxcloud role} takes. */
     public String command() {
         return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the role's name in reports: the command, then this process as pid@host. */
+    String processName() {
+        return command() + " " + ManagementFactory.getRuntimeMXBean().getName();
     }
 
     /**

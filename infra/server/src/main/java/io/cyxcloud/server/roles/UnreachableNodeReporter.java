@@ -11,7 +11,6 @@ import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.metrics.HealthChecks;
 import io.cyxcloud.shardstore.client.ShardClient;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
 /**
@@ -31,8 +30,7 @@ final class UnreachableNodeReporter {
 
     /** Wraps a client. The caller keeps ownership of the client. */
     static WatchedTransport wrap(ShardClient client, ProcessContext context, RoleKind role) {
-        // pid@host
-        String reporter = role.command() + " " + ManagementFactory.getRuntimeMXBean().getName();
+        String reporter = role.processName();
         ClusterView cluster = context.cluster();
         EventLog log = context.backgroundLog();
         return new WatchedTransport(

@@ -174,7 +174,6 @@ class DeployedQueryTest {
                 CheckpointStatus.NONE,
                 null,
                 List.of(),
-                HealthVerdict.of(List.of(), List.of()),
-                1);
+                HealthVerdict.of(List.of(), List.of()));
     }
 }

@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.membership;
 
+import io.cyxcloud.events.node.MembershipCommand.ReportRejectedWrites;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.NodesDown;
 import io.cyxcloud.events.codec.AvroCodec;
@@ -110,6 +111,7 @@ public final class MembershipAggregate implements Aggregate<Void> {
         switch (command) {
             case ReportDrainProgress report -> membership.onReport(report, nowMs);
             case ReportUnreachable report -> membership.onReport(report, nowMs);
+            case ReportRejectedWrites _ -> {}
             case AdminCommand adminCommand -> {
                 return decideAdminCommand(adminCommand, nowMs);
             }

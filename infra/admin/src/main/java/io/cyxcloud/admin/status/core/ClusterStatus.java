@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * @param alerts active conditions that need an operator
  * @param findings unavailable if the log or metadata could not be read, and degraded if the
  *     reader's machine knows of a fault
- * @param disksMin the number of disks that must have joined before a write is accepted
  */
 public record ClusterStatus(
         long atMs,
@@ -43,8 +42,7 @@ public record ClusterStatus(
         CheckpointStatus log,
         @Nullable LogRedundancy logReplicas,
         List<Alert> alerts,
-        HealthVerdict findings,
-        int disksMin) {
+        HealthVerdict findings) {
     public ClusterStatus {
         nodes = List.copyOf(nodes);
         repairs = List.copyOf(repairs);
@@ -67,8 +65,7 @@ public record ClusterStatus(
                 CheckpointStatus.NONE,
                 null,
                 List.of(),
-                findings,
-                0);
+                findings);
     }
 
     /** Returns whether some values are the last known ones, rather than current. */
@@ -85,14 +82,8 @@ public record ClusterStatus(
                         ? List.of(
                                 "the log's redundancy is unknown: its controller did not describe the replicas")
                         : List.of();
-        List<String> tooFew =
-                map.nodes().size() < disksMin
-                        ? List.of(
-                                "writes are rejected: only %d of %d disks (cluster.disksMin) have joined"
-                                        .formatted(map.nodes().size(), disksMin))
-                        : List.of();
         return findings.and(HealthVerdict.of(map, nodes, redundancy))
-                .and(HealthVerdict.of(tooFew, unknown))
+                .and(HealthVerdict.of(List.of(), unknown))
                 .with(alerts);
     }
 

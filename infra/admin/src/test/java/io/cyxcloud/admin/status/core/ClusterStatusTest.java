@@ -36,7 +36,6 @@ class ClusterStatusTest {
     private List<String> findings = List.of();
     private String fileSystem = "";
     private int checkingDisk = -1;
-    private int disksMin = 1;
     private boolean hasRacks;
     private Function<Heartbeat, @Nullable Heartbeat> heartbeats = sent -> sent;
 
@@ -93,15 +92,6 @@ class ClusterStatusTest {
                     .contains("What may fail is unknown", "Do not pull")
                     .doesNotContain("scrub");
         }
-    }
-
-    @Test
-    void isUnavailableUntilEnoughDisksHaveJoined() {
-        disksMin = 4;
-        assertThat(StatusReport.text(fourDisks())).startsWith("HEALTHY");
-        disksMin = 5;
-        assertThat(StatusReport.text(fourDisks()))
-                .startsWith("UNAVAILABLE: writes are rejected: only 4 of 5 disks");
     }
 
     @Test
@@ -220,7 +210,6 @@ class ClusterStatusTest {
                 CheckpointStatus.NONE,
                 log,
                 List.of(),
-                HealthVerdict.of(List.of(), findings),
-                disksMin);
+                HealthVerdict.of(List.of(), findings));
     }
 }
