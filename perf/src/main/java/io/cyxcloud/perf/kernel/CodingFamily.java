@@ -31,7 +31,7 @@ final class CodingFamily implements KernelFamily {
 
     private static void addCases(CodingTask task, ShardSize size, List<KernelCase> cases) {
         boolean all = task == CodingTask.ENCODE && size.equals(ShardSize.BLOCK);
-        long bytes = (long) task.shardsRead(K) * size.bytes();
+        long bytes = (long) K * size.bytes();
         String title = "RS(10,4) " + task.title();
         for (Coder coder : Coders.available()) {
             boolean inUse = coder.equals(Coders.chosen());

@@ -43,70 +43,6 @@ enum CodingTask {
         Workload baseline(ReedSolomon reference, byte[][] shards) {
             return rebuildingBaseline(reference, shards, 4);
         }
-    },
-
-    REBUILD_1("rebuild 1 lost") {
-        @Override
-        Workload prepare(ReedSolomon code, MemorySegment[] shards) {
-            return rebuilding(code, shards, 1);
-        }
-
-        @Override
-        Workload baseline(ReedSolomon reference, byte[][] shards) {
-            return rebuildingBaseline(reference, shards, 1);
-        }
-    },
-
-    /** Updates the parity after one data shard changes. */
-    UPDATE("update by 1") {
-        @Override
-        int shardsRead(int dataShards) {
-            return 1;
-        }
-
-        @Override
-        Workload prepare(ReedSolomon code, MemorySegment[] shards) {
-            MemorySegment[] parity = parity(code, shards);
-            return () -> {
-                code.update(0, shards[0], parity);
-                return parity;
-            };
-        }
-
-        @Override
-        Workload baseline(ReedSolomon reference, byte[][] shards) {
-            TableLoop loop = encoding(reference);
-            byte[][] parity =
-                    Arrays.copyOfRange(shards, reference.dataShards(), reference.totalShards());
-            return () -> {
-                loop.update(0, shards[0], parity);
-                return parity;
-            };
-        }
-    },
-
-    VERIFY("verify") {
-        @Override
-        Workload prepare(ReedSolomon code, MemorySegment[] shards) {
-            MemorySegment[] data = data(code, shards);
-            MemorySegment[] parity = parity(code, shards);
-            code.encode(data, parity);
-            return () -> required(code.verify(data, parity));
-        }
-
-        @Override
-        Workload baseline(ReedSolomon reference, byte[][] shards) {
-            TableLoop loop = encoding(reference);
-            byte[][] data = Arrays.copyOf(shards, reference.dataShards());
-            byte[][] parity =
-                    Arrays.copyOfRange(shards, reference.dataShards(), reference.totalShards());
-            byte[][] computed = new byte[parity.length][parity[0].length];
-            loop.run(data, parity);
-            return () -> {
-                loop.run(data, computed);
-                return required(Arrays.deepEquals(computed, parity));
-            };
-        }
     };
 
     private final String title;
@@ -117,11 +53,6 @@ enum CodingTask {
 
     String title() {
         return title;
-    }
-
-    /** Returns the number of shards that count towards throughput. */
-    int shardsRead(int dataShards) {
-        return dataShards;
     }
 
     /**
@@ -181,12 +112,5 @@ enum CodingTask {
         @Nullable MemorySegment[] present = new @Nullable MemorySegment[shards.length];
         System.arraycopy(shards, lost, present, lost, shards.length - lost);
         return present;
-    }
-
-    private static Boolean required(boolean matches) {
-        if (!matches) {
-            throw new IllegalStateException("parity does not match");
-        }
-        return true;
     }
 }

@@ -7,13 +7,7 @@ import java.util.Locale;
 /** All cases of {@code cyxcloud bench kernels}. To measure a new kernel, add its family here. */
 final class KernelCatalogue {
     private static final List<KernelFamily> FAMILIES =
-            List.of(
-                    new CodingFamily(),
-                    new RepairFamily(),
-                    new Blake3Family(),
-                    new ChecksumFamily(),
-                    new EncryptionFamily(),
-                    new PipelineFamily());
+            List.of(new CodingFamily(), new Blake3Family(), new PipelineFamily());
 
     private KernelCatalogue() {}
 

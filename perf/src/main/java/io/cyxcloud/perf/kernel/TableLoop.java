@@ -54,13 +54,6 @@ final class TableLoop {
         }
     }
 
-    /** Adds the products of one input to the outputs. */
-    void update(int column, byte[] input, byte[][] outputs) {
-        for (int row = 0; row < outputs.length; row++) {
-            add(PRODUCTS[matrix[row][column]], input, outputs[row]);
-        }
-    }
-
     @CompilerControl(CompilerControl.Mode.DONT_INLINE)
     private static void replace(byte[] table, byte[] input, byte[] output) {
         for (int i = 0; i < input.length; i++) {

@@ -55,19 +55,19 @@ class BenchKernelsCommandTest {
 
     @Test
     void aFilterKeepsTheBaselines() {
-        assertThat(run("--filter=RS(10,4) verify 16 KiB")).isZero();
+        assertThat(run("--filter=RS(10,4) encode 16 KiB")).isZero();
         assertThat(out.toString().lines().toList())
                 .hasSizeBetween(4, 5) // One line more if ISA-L is installed.
                 .anySatisfy(line -> assertThat(line).contains("GB/s", "best", "x base"))
-                .anySatisfy(line -> assertThat(line).contains("verify", "16 KiB", "(used)"))
+                .anySatisfy(line -> assertThat(line).contains("encode", "16 KiB", "(used)"))
                 .anySatisfy(line -> assertThat(line).contains("table loop", "1.00"));
     }
 
     @Test
     void listsKernelsAndRejectsUnknownFilter() {
-        assertThat(run("--list", "--filter=encrypt")).isZero();
+        assertThat(run("--list", "--filter=blake3/64-kib/bouncy")).isZero();
         assertThat(out.toString())
-                .isEqualTo("aes-256-gcm-encrypt/64-kib/jdk" + System.lineSeparator());
+                .isEqualTo("blake3/64-kib/bouncycastle" + System.lineSeparator());
         assertThat(run("--filter=no such")).isEqualTo(2);
         assertThat(err.toString()).contains("'no such'", "--list");
     }
