@@ -8,10 +8,8 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -21,13 +19,13 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Implements {@code cyxcloud bench store}. It measures durable shard writes and reads on the
- * engine, alone and behind its server, and compares them with a plain file.
+ * Implements {@code cyxcloud bench store}. It compares durable shard writes on the engine with a
+ * plain file.
  */
 @Command(
         name = "store",
         mixinStandardHelpOptions = true,
-        description = "Measure durable shard writes and reads against a plain file.",
+        description = "Measure durable shard writes against a plain file.",
         footer = "Exit code: 0 on success, 1 if recovery lost a shard, 2 for invalid options.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchStoreCommand implements Callable<Integer> {
@@ -35,7 +33,7 @@ public final class BenchStoreCommand implements Callable<Integer> {
     private static final int QUICK_DIVISOR = 4;
 
     private static final String JSON =
-            "{\"shardBytes\": %s, \"threads\": %d, \"store\": \"%s\", \"operation\": \"%s\","
+            "{\"shardBytes\": %s, \"threads\": %d, \"store\": \"%s\","
                     + " \"mbPerSecond\": %.2f, \"perSecond\": %.1f, \"p99Ms\": %.3f,"
                     + " \"cpuSecondsPerGib\": %.3f, \"writeAmplification\": %.4f}%n";
 
@@ -73,15 +71,6 @@ public final class BenchStoreCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description = "Stores to measure: ${COMPLETION-CANDIDATES}. Default: all.")
     List<StoreTarget.Kind> kinds = new ArrayList<>();
-
-    @Option(
-            names = "--operation",
-            split = ",",
-            paramLabel = "NAME",
-            defaultValue = "put",
-            description =
-                    "Operations to measure: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
-    Set<StoreRun.Operation> operations = EnumSet.noneOf(StoreRun.Operation.class);
 
     @Option(
             names = "--seconds",
@@ -135,11 +124,10 @@ public final class BenchStoreCommand implements Callable<Integer> {
         if (!json) {
             out.printf(
                     Locale.ROOT,
-                    "%-10s %7s %-16s %-6s %9s %9s %9s %10s %9s%n",
+                    "%-10s %7s %-16s %9s %9s %9s %10s %9s%n",
                     "shard",
                     "threads",
                     "store",
-                    "op",
                     "MB/s",
                     "1/s",
                     "p99 ms",
@@ -155,8 +143,7 @@ public final class BenchStoreCommand implements Callable<Integer> {
                 for (int round = 0; round < rounds; round++) {
                     for (StoreTarget.Kind kind : selected) {
                         Path storeDirectory = directory.resolve(kind.toString());
-                        StoreRun.of(kind, storeDirectory, source, count, time(), operations)
-                                .forEach(result -> print(out, result));
+                        print(out, StoreRun.of(kind, storeDirectory, source, count, time()));
                         DirectoryTree.delete(storeDirectory);
                     }
                 }
@@ -173,7 +160,7 @@ public final class BenchStoreCommand implements Callable<Integer> {
         Path storeDirectory = directory.resolve("warm-up");
         ShardSource source = new ShardSource(Math.toIntExact(sizes.getFirst().bytes()));
         double time = WARM_UP_FACTOR * time();
-        var _ = StoreRun.of(StoreTarget.Kind.ENGINE, storeDirectory, source, 2, time, operations);
+        var _ = StoreRun.of(StoreTarget.Kind.ENGINE, storeDirectory, source, 2, time);
         DirectoryTree.delete(storeDirectory);
     }
 
@@ -184,11 +171,10 @@ public final class BenchStoreCommand implements Callable<Integer> {
     private void print(PrintWriter out, StoreRun.Result result) {
         out.printf(
                 Locale.ROOT,
-                json ? JSON : "%-10s %7d %-16s %-6s %9.1f %9.0f %9.2f %10.2f %9.3f%n",
+                json ? JSON : "%-10s %7d %-16s %9.1f %9.0f %9.2f %10.2f %9.3f%n",
                 json ? result.sizeBytes() : new ByteSize(result.sizeBytes()),
                 result.writers(),
                 result.kind(),
-                result.operation(),
                 result.megabytesPerSecond(),
                 result.requestsPerSecond(),
                 result.p99Ms(),

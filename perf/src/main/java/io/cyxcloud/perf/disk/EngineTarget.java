@@ -12,13 +12,13 @@ final class EngineTarget implements StoreTarget {
     private final ShardEngine engine;
     private final ShardSource source;
 
-    EngineTarget(Path directory, ShardSource source, boolean direct) {
-        this.engine = ShardEngine.open(directory, config(source.sizeBytes(), direct));
+    EngineTarget(Path directory, ShardSource source) {
+        this.engine = ShardEngine.open(directory, config(source.sizeBytes()));
         this.source = source;
     }
 
     /** Returns the standard limits, with a queue large enough for 64 writers of large shards. */
-    private static EngineConfig config(int sizeBytes, boolean direct) {
+    private static EngineConfig config(int sizeBytes) {
         EngineConfig preset = EngineConfig.ofCapacity(CAPACITY_BYTES);
         long queueBytes = sizeBytes > LARGE_BYTES ? 512L << 20 : preset.queueBytesMax();
         return new EngineConfig(
@@ -30,22 +30,13 @@ final class EngineTarget implements StoreTarget {
                 preset.queueCountMax(),
                 preset.batchBytesMax(),
                 preset.coalesceBytesMax(),
-                direct,
+                true, // direct I/O
                 preset.maintenance());
     }
 
     @Override
     public void put(long number) {
         engine.put(ShardSource.id(number), source.payload(), source.hash()).join();
-    }
-
-    @Override
-    public void get(long number, int offset, int lengthBytes) {
-        engine.read(ShardSource.id(number), offset, lengthBytes).blocks().release();
-    }
-
-    ShardEngine engine() {
-        return engine;
     }
 
     @Override

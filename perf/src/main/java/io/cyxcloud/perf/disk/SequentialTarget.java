@@ -1,8 +1,5 @@
 package io.cyxcloud.perf.disk;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -32,7 +29,6 @@ final class SequentialTarget implements StoreTarget {
                 FileChannel.open(
                         directory.resolve("log"),
                         StandardOpenOption.CREATE_NEW,
-                        StandardOpenOption.READ,
                         StandardOpenOption.WRITE);
         this.bytes = source.payload().nioBuffer();
         this.writer = Thread.ofPlatform().name("sequential").start(this::run);
@@ -67,30 +63,6 @@ final class SequentialTarget implements StoreTarget {
         CompletableFuture<Void> done = new CompletableFuture<>();
         waiting.add(done);
         done.join();
-    }
-
-    /** All shards have the same content, so their order in the file does not matter. */
-    @Override
-    public void get(long number, int offset, int lengthBytes) throws IOException {
-        readFully(channel, (number - 1) * bytes.capacity() + offset, lengthBytes);
-    }
-
-    private static void readFully(FileChannel channel, long position, int lengthBytes)
-            throws IOException {
-        ByteBuf into = PooledByteBufAllocator.DEFAULT.directBuffer(lengthBytes);
-        try {
-            ByteBuffer remaining = into.nioBuffer(0, lengthBytes);
-            long at = position;
-            while (remaining.hasRemaining()) {
-                int count = channel.read(remaining, at);
-                if (count < 0) {
-                    throw new EOFException("at " + at);
-                }
-                at += count;
-            }
-        } finally {
-            into.release();
-        }
     }
 
     @Override

@@ -6,7 +6,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,32 +30,18 @@ final class BenchStoreCommandTest {
 
     @Test
     void measuresEveryStore() {
-        assertThat(
-                        run(
-                                "--size",
-                                "64KiB",
-                                "--writers",
-                                "2",
-                                "--seconds",
-                                "0.4",
-                                "--quick",
-                                "--json",
-                                "--operation",
-                                "put,get,range"))
+        assertThat(run("--size=64KiB", "--writers=2", "--seconds=0.4", "--quick", "--json"))
                 .as(out.toString())
                 .isZero();
 
         List<String> lines = out.toString().lines().toList();
-        assertThat(lines).hasSize(3 * StoreTarget.Kind.values().length);
+        assertThat(lines).hasSize(StoreTarget.Kind.values().length);
         for (StoreTarget.Kind kind : StoreTarget.Kind.values()) {
-            for (StoreRun.Operation operation : StoreRun.Operation.values()) {
-                assertThat(lines)
-                        .filteredOn(line -> line.contains("\"store\": \"" + kind + "\""))
-                        .filteredOn(line -> line.contains("\"operation\": \"" + operation + "\""))
-                        .singleElement()
-                        .asString()
-                        .doesNotContain("\"perSecond\": 0.0");
-            }
+            assertThat(lines)
+                    .filteredOn(line -> line.contains("\"store\": \"" + kind + "\""))
+                    .singleElement()
+                    .asString()
+                    .doesNotContain("\"perSecond\": 0.0");
         }
         assertThat(temp.resolve("bench")).doesNotExist();
     }
@@ -87,7 +72,7 @@ final class BenchStoreCommandTest {
     private StoreRun.Result write(StoreTarget.Kind kind, ShardSource source, int round)
             throws Exception {
         Path place = temp.resolve(kind + "-" + round);
-        return StoreRun.of(kind, place, source, 8, 0.6, Set.of(StoreRun.Operation.PUT)).getFirst();
+        return StoreRun.of(kind, place, source, 8, 0.6);
     }
 
     @Test
