@@ -4,7 +4,6 @@ import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.perf.cluster.BenchCluster;
-import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.perf.cluster.ServerProcess;
 import io.cyxcloud.perf.measure.Latencies;
 import io.cyxcloud.perf.measure.OpenLoopLoad;
@@ -114,13 +113,6 @@ public final class BenchMetadataCommand implements Callable<Integer> {
                             + " ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
-    @Option(
-            names = "--restore",
-            description =
-                    "At the end, delete the server's state and measure how long it takes to"
-                            + " restore.")
-    boolean restore;
-
     private final AtomicLong written = new AtomicLong();
 
     @Override
@@ -129,7 +121,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
 
         Path directory = Files.createTempDirectory("cyxcloud-bench");
         try (BenchCluster cluster = new BenchCluster(directory, DISKS)) {
-            List<TargetCheck> verdicts = measure(cluster, directory);
+            List<TargetCheck> verdicts = measure(cluster);
             verdicts.forEach(verdict -> print(verdict.line()));
             return !check || verdicts.stream().allMatch(TargetCheck::met) ? 0 : 1;
         } finally {
@@ -153,7 +145,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         }
     }
 
-    private List<TargetCheck> measure(BenchCluster cluster, Path directory) throws Exception {
+    private List<TargetCheck> measure(BenchCluster cluster) throws Exception {
         BenchObjects objects = new BenchObjects(createBucket(cluster.metadata()));
         fill(cluster, objects, WARMUP_KEYS);
         warmUp(cluster.metadata(), objects);
@@ -170,9 +162,6 @@ public final class BenchMetadataCommand implements Callable<Integer> {
                     verdicts.add(TargetCheck.ofGrowth(load, smallest, now));
                 }
             }
-        }
-        if (restore) { // Run this last, because the restarted instance is no longer warm.
-            restore(cluster, directory, objects.bucket());
         }
         return verdicts;
     }
@@ -221,18 +210,6 @@ public final class BenchMetadataCommand implements Callable<Integer> {
             case LISTING -> list(metadata, objects.bucket(), ListQuery.KEYS_MAX, time / 2);
             case COMMITS -> commit(metadata, objects, commits, time);
         };
-    }
-
-    /** Measures a restore of the state stores, including process startup. */
-    private void restore(BenchCluster cluster, Path directory, BucketId bucket) throws Exception {
-        long rows = written.get();
-        cluster.processes().getFirst().close();
-        BenchServer.deleteState(directory, DISKS);
-        long startNs = System.nanoTime();
-        cluster.restart(DISKS);
-        BulkLoad.awaitFolded(cluster.metadata(), bucket);
-        double took = (System.nanoTime() - startNs) / 1e9;
-        print("%-10d %-9s %8.0f  rows, %.1f s".formatted(rows, "restore", rows / took, took));
     }
 
     private static BucketId createBucket(Metadata metadata) {
