@@ -18,6 +18,12 @@ import java.util.function.Supplier;
 public final class FileReencodingTask implements LeaderTask {
     private static final Duration RUN_MAX = Duration.ofSeconds(2);
 
+    /**
+     * The backup protects all metadata and is small, so it does not wait as long as objects do.
+     * Each new leader waits again, and growth moves the leader.
+     */
+    private static final Duration AFTER_MAX = Duration.ofSeconds(10);
+
     private final ClusterFiles files;
     private final Supplier<ClusterMap> map;
     private final long afterMs;
@@ -27,12 +33,12 @@ public final class FileReencodingTask implements LeaderTask {
     /**
      * Creates the task.
      *
-     * @param after how long the members must have been unchanged and up
+     * @param after how long the members must have been unchanged and up; at most 10 s count
      */
     public FileReencodingTask(ClusterFiles files, Supplier<ClusterMap> map, Duration after) {
         this.files = files;
         this.map = map;
-        this.afterMs = after.toMillis();
+        this.afterMs = Math.min(after.toMillis(), AFTER_MAX.toMillis());
         this.schedule = new ReencodeSchedule(afterMs);
     }
 
