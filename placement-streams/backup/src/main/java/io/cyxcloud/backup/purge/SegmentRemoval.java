@@ -58,10 +58,13 @@ final class SegmentRemoval implements AutoCloseable {
     private static final Duration ROUND = SEGMENT_AGE.plusMillis(100);
     private static final Duration SAMPLE_EVERY = Duration.ofMillis(250);
 
-    /** A broker first runs its retention task 30 s after it starts. */
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    /** The time for the retention tasks themselves, beyond the delays in the brokers' settings. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final long CHECK_INTERVAL_MS_DEFAULT = 300_000;
+
+    /** A broker first runs its retention task this long after it starts. */
+    private static final long FIRST_CHECK_MS_DEFAULT = 30_000;
 
     private final PurgeContext context;
     private final Admin admin;
@@ -74,6 +77,7 @@ final class SegmentRemoval implements AutoCloseable {
     private final Map<TopicPartitionReplica, ReplicaShrinkage> replicas = new ConcurrentHashMap<>();
     private @Nullable Thread sampler;
     private Duration checkInterval = Duration.ZERO;
+    private Duration firstCheck = Duration.ZERO;
     private Duration deleteDelay = Duration.ZERO;
     private long truncatedNs;
     private OptionalLong confirmedNs = OptionalLong.empty();
@@ -110,7 +114,9 @@ final class SegmentRemoval implements AutoCloseable {
         }
         var _ = leader.purge();
         truncatedNs = System.nanoTime();
-        checkInterval = checkInterval(assigned);
+        checkInterval =
+                ofBrokers(assigned, "log.retention.check.interval.ms", CHECK_INTERVAL_MS_DEFAULT);
+        firstCheck = ofBrokers(assigned, "log.initial.task.delay.ms", FIRST_CHECK_MS_DEFAULT);
         deleteDelay = deleteDelay();
     }
 
@@ -133,9 +139,8 @@ final class SegmentRemoval implements AutoCloseable {
                             .toList();
             if (!brokers.isEmpty()) {
                 waitingFor = "brokers " + brokers + " to delete segment files";
-                return waited.compareTo(checkInterval.multipliedBy(2).plus(PATIENCE)) > 0
-                        ? Outcome.UNCONFIRMED
-                        : Outcome.WAITING;
+                Duration waitMax = firstCheck.plus(checkInterval.multipliedBy(2)).plus(PATIENCE);
+                return waited.compareTo(waitMax) > 0 ? Outcome.UNCONFIRMED : Outcome.WAITING;
             }
             confirmedNs = OptionalLong.of(nowNs);
         }
@@ -237,7 +242,7 @@ final class SegmentRemoval implements AutoCloseable {
         return sizes;
     }
 
-    private Duration checkInterval(Set<TopicPartitionReplica> assigned)
+    private Duration ofBrokers(Set<TopicPartitionReplica> assigned, String name, long defaultMs)
             throws InterruptedException {
         List<ConfigResource> brokers =
                 assigned.stream()
@@ -247,10 +252,10 @@ final class SegmentRemoval implements AutoCloseable {
                         .distinct()
                         .toList();
         try {
-            return longest(brokers, "log.retention.check.interval.ms", CHECK_INTERVAL_MS_DEFAULT);
+            return longest(brokers, name, defaultMs);
         } catch (LogUnavailableException e) {
             LOG.debug("the brokers do not disclose their settings; assuming Kafka's default", e);
-            return Duration.ofMillis(CHECK_INTERVAL_MS_DEFAULT);
+            return Duration.ofMillis(defaultMs);
         }
     }
 
