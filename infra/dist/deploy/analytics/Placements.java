@@ -38,9 +38,9 @@ class Placements {
                         new ByteArrayDeserializer(), // the stream's id
                         new EventSerde<>(PlacementEvent.class).deserializer())) {
             consumer.subscribe(List.of("cyx.placements"));
-            ConsumerRecords<byte[], PlacementEvent> records;
             do {
-                records = consumer.poll(Duration.ofSeconds(10));
+                ConsumerRecords<byte[], PlacementEvent> records =
+                        consumer.poll(Duration.ofSeconds(10));
                 records.forEach(record -> {
                     if (record.value() instanceof ChunkPlaced placed) {
                         placed.nodes()
@@ -50,12 +50,12 @@ class Placements {
                     }
                 });
                 consumer.commitSync();
-            } while (!records.isEmpty() || !isAtEnd(consumer));
+            } while (!isAtEnd(consumer));
         }
         bytes.forEach((node, sum) -> System.out.println(node + " " + sum));
     }
 
-    /** A poll is also empty while the consumer is still joining its group. */
+    /** A consumer has no partitions, and so no lag, while it is still joining its group. */
     private static boolean isAtEnd(KafkaConsumer<?, ?> consumer) {
         return consumer.groupMetadata().generationId() > 0
                 && consumer.assignment().stream()
