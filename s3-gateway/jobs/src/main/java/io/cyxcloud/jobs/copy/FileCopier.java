@@ -24,6 +24,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,19 +57,11 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
         Map<String, String> headers = ObjectUpload.headers(attributes);
         headers.putAll(overrides);
         Stamp before = Stamp.read(file);
-        RawS3Client.Meter checked =
-                sizeBytes -> {
-                    context.meter().count(sizeBytes);
-                    if (!before.equals(Stamp.read(file))) {
-                        throw new FileSystemException(
-                                file.toString(), null, "it changed during the copy; try again");
-                    }
-                };
         Written written =
                 new ObjectUpload(bucket, key, headers, Map.of(), context)
                         .run(
                                 ContentPart.split(before.sizeBytes(), WHOLE_BYTES_MAX, Map.of()),
-                                (put, part) -> send(file, put, part, checked));
+                                (put, part) -> send(file, before, put, part));
         if (!before.equals(Stamp.read(file))) {
             throw new IOException(
                     file + " keeps changing, so its copy is outdated; copy it again with cp");
@@ -77,8 +70,19 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
     }
 
     /** Reads the part twice, because not every store accepts a checksum after the body. */
-    private Written send(Path file, S3Request put, ContentPart part, RawS3Client.Meter meter)
+    private Written send(Path file, Stamp before, S3Request put, ContentPart part)
             throws IOException {
+        AtomicLong unreadBytes = new AtomicLong(part.sizeBytes());
+        RawS3Client.Meter meter =
+                sizeBytes -> {
+                    context.meter().count(sizeBytes);
+                    // The store discards a part whose last piece does not arrive.
+                    if (unreadBytes.addAndGet(-sizeBytes) == 0
+                            && !before.equals(Stamp.read(file))) {
+                        throw new FileSystemException(
+                                file.toString(), null, "it changed during the copy; try again");
+                    }
+                };
         try (FileChannel channel = FileChannel.open(file)) {
             Map<String, String> md5 =
                     Map.of("content-md5", checksum(channel, part, ChecksumAlgorithm.MD5));
