@@ -52,6 +52,7 @@ import io.cyxcloud.cli.users.UserCommand;
 import io.cyxcloud.events.log.ArchiveUnavailableException;
 import io.cyxcloud.events.log.LogGapException;
 import io.cyxcloud.runtime.config.ConfigException;
+import io.cyxcloud.runtime.config.Spelling;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.ClassArchive;
 import java.io.PrintWriter;
@@ -60,7 +61,9 @@ import java.util.List;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.ArgSpec;
@@ -258,15 +261,40 @@ public final class CyxCloud {
         CommandLine line = failure.getCommandLine();
         PrintWriter err = line.getErr();
         err.println("cyxcloud: " + failure.getMessage());
+        String meant = failure instanceof UnmatchedArgumentException e ? nearMiss(e) : null;
         if (failure instanceof UnmatchedArgumentException
                 && List.of(arguments).contains("list")
                 && line.getCommand() instanceof Callable
                 && !line.getSubcommands().isEmpty()) {
             err.println("Omit 'list': '" + line.getCommandSpec().qualifiedName() + "' lists.");
-        } else if (!UnmatchedArgumentException.printSuggestions(failure, err)) {
+        } else if (meant != null) {
+            err.println("Did you mean '" + meant + "'?");
+        } else {
             err.println("Try '" + line.getCommandSpec().qualifiedName() + " --help'.");
         }
         return EXIT_USAGE;
+    }
+
+    /**
+     * Returns the command or option that was probably meant. picocli's own suggestions need only a
+     * shared pair of letters, so it offers {@code remove} for {@code create}.
+     */
+    private static @Nullable String nearMiss(UnmatchedArgumentException failure) {
+        if (failure.getUnmatched().isEmpty()) {
+            return null;
+        }
+        String typed = failure.getUnmatched().getFirst().split("=", 2)[0];
+        CommandSpec spec = failure.getCommandLine().getCommandSpec();
+        Stream<String> options =
+                spec.options().stream().filter(one -> !one.hidden()).map(OptionSpec::longestName);
+        Stream<String> commands =
+                spec.subcommands().values().stream()
+                        .map(CommandLine::getCommandSpec)
+                        .filter(one -> !one.usageMessage().hidden())
+                        .map(CommandSpec::name);
+        // Two edits would turn "unset" into "set", and one "rm" into "rb".
+        int editsMax = typed.length() > 2 ? 1 : 0;
+        return Spelling.nearest(typed, Stream.concat(options, commands).toList(), editsMax);
     }
 
     private int reportFailure(Exception failure, CommandLine failed) {

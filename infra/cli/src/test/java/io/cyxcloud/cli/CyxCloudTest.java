@@ -91,6 +91,18 @@ class CyxCloudTest {
     }
 
     @Test
+    void suggestsOnlyNearMisses() {
+        assertThat(run("user", "group", "create")).isEqualTo(2);
+        assertThat(err.toString())
+                .contains("Try 'cyxcloud user group --help'.")
+                .doesNotContain("remove");
+        assertThat(run("user", "group", "remvoe")).isEqualTo(2);
+        assertThat(err.toString()).contains("Did you mean 'remove'?");
+        assertThat(run("mirror", "a", "b", "--delte")).isEqualTo(2);
+        assertThat(err.toString()).contains("Did you mean '--delete'?");
+    }
+
+    @Test
     void failurePrintsOneLineAndExitsWith1(@TempDir Path directory) {
         assertThat(run("config", "--check", directory.resolve("none").toString())).isEqualTo(1);
         assertThat(err.toString())

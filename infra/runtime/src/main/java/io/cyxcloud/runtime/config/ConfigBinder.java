@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * type. A key that is not set takes its {@link Default}. Pure.
  */
 final class ConfigBinder {
-    private static final int SUGGESTION_EDITS_MAX = 3;
+    static final int SUGGESTION_EDITS_MAX = 3;
 
     /** Reflection would parse the annotations again for each of a server's dozens of loads. */
     private static final Map<Class<?>, RecordComponent[]> COMPONENTS = new ConcurrentHashMap<>();
@@ -111,7 +111,7 @@ final class ConfigBinder {
 
     private void requireKnown(String name, List<String> known, String prefix) {
         if (!known.contains(name)) {
-            String nearest = nearest(name, known);
+            String nearest = Spelling.nearest(name, known, SUGGESTION_EDITS_MAX);
             throw invalid(
                     prefix + name,
                     "unknown key, "
@@ -125,47 +125,5 @@ final class ConfigBinder {
         String origin = origins.getOrDefault(path, defaultOrigin);
         return new ConfigException(
                 path + ": " + reason + (origin.isEmpty() ? "" : " (" + origin + ")"));
-    }
-
-    /** Returns the known name with the smallest edit distance, or null if none is close enough. */
-    static @Nullable String nearest(String name, List<String> known) {
-        String best = null;
-        int bestEdits = Math.min(SUGGESTION_EDITS_MAX, name.length() / 2 + 1) + 1;
-        for (String candidate : known) {
-            int edits = editDistance(name, candidate);
-            if (edits < bestEdits) {
-                best = candidate;
-                bestEdits = edits;
-            }
-        }
-        return best;
-    }
-
-    /**
-     * Returns the Levenshtein distance, counting a transposition of adjacent characters as one
-     * edit.
-     */
-    private static int editDistance(String a, String b) {
-        int[][] cost = new int[a.length() + 1][b.length() + 1];
-        for (int i = 0; i <= a.length(); i++) {
-            for (int j = 0; j <= b.length(); j++) {
-                if (i == 0 || j == 0) {
-                    cost[i][j] = i + j;
-                    continue;
-                }
-                int same = a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1;
-                cost[i][j] =
-                        Math.min(
-                                Math.min(cost[i - 1][j], cost[i][j - 1]) + 1,
-                                cost[i - 1][j - 1] + same);
-                if (i > 1
-                        && j > 1
-                        && a.charAt(i - 1) == b.charAt(j - 2)
-                        && a.charAt(i - 2) == b.charAt(j - 1)) {
-                    cost[i][j] = Math.min(cost[i][j], cost[i - 2][j - 2] + 1);
-                }
-            }
-        }
-        return cost[a.length()][b.length()];
     }
 }

@@ -9,7 +9,6 @@ import io.cyxcloud.events.value.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -161,7 +160,8 @@ public final class ConfigLoader {
 
     private static ConfigException unknownVariable(String name, Map<String, String> paths) {
         @Nullable String nearest =
-                ConfigBinder.nearest(name, new ArrayList<>(new TreeMap<>(paths).keySet()));
+                Spelling.nearest(
+                        name, new TreeMap<>(paths).keySet(), ConfigBinder.SUGGESTION_EDITS_MAX);
         return new ConfigException(
                 "environment variable "
                         + name
