@@ -3,6 +3,7 @@ package io.cyxcloud.tools.transfer;
 import io.cyxcloud.events.object.Attribute;
 import io.cyxcloud.events.object.AttributePath;
 import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.jobs.copy.FileStamp;
 import io.cyxcloud.jobs.copy.RemoteVersion;
 import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class Moves {
     private final Transfers transfers;
     private final S3Endpoint source;
+    private final Map<String, Object> inodeLocks = new ConcurrentHashMap<>();
 
     public Moves(Transfers transfers) {
         this.transfers = transfers;
@@ -101,8 +104,14 @@ public final class Moves {
             throws IOException {
         switch (from) {
             case Local(Path file) -> {
-                transfers.upload(file, to, item, progress);
-                Files.delete(file);
+                Transfers.requireFile(file);
+                // Deleting a hard link changes the stamp of the others, and would fail their
+                // uploads.
+                synchronized (inodeLocks.computeIfAbsent(
+                        FileStamp.read(file).inode(), _ -> new Object())) {
+                    transfers.upload(file, to, item, progress);
+                    Files.delete(file);
+                }
             }
             case Remote object -> {
                 RemoteVersion before = transfers.read(AttributePath.MV, object, to);

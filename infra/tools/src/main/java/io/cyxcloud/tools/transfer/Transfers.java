@@ -206,7 +206,7 @@ public final class Transfers {
         };
     }
 
-    private static void requireFile(Path path) {
+    static void requireFile(Path path) {
         if (Files.isDirectory(path)) {
             throw new OperatorException(path + " is not a file; use -r to copy a directory");
         }

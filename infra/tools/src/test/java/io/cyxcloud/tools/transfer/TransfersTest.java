@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.jobs.copy.CopyContext;
 import io.cyxcloud.jobs.copy.FileCopier;
+import io.cyxcloud.jobs.copy.FileStamp;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.core.TransferItem;
@@ -100,6 +101,30 @@ class TransfersTest {
     }
 
     @Test
+    void aMoveKeepsAChangeThatRestoredTheTime() throws IOException {
+        Files.writeString(file, "old");
+        textAtCommit.set("new");
+
+        new Moves(transfers).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
+
+        assertThat(objects).containsExactly(Map.entry("key", "new"));
+        assertThat(tree).isEmptyDirectory();
+    }
+
+    @Test
+    void allHardLinksOfAFileAreMoved() throws IOException {
+        Files.write(file, new byte[600_000]);
+        for (int i = 0; i < 20; i++) {
+            Files.createLink(tree.resolve("link" + i), file);
+        }
+
+        new Moves(transfers).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
+
+        assertThat(errors.toString()).isEmpty();
+        assertThat(objects).hasSize(21);
+    }
+
+    @Test
     void aBrokenLinkIsNeverUpToDate() throws IOException {
         Files.createSymbolicLink(file, Path.of("abc"));
         objects.put("key", "abc");
@@ -150,6 +175,14 @@ class TransfersTest {
                 .doesNotContain("Exception");
     }
 
+    /** Replaces a file's content and keeps its inode and its time, as {@code cp -p} can. */
+    private static void rewrite(Path file, String text) throws IOException {
+        FileStamp before = FileStamp.read(file);
+        do {
+            Files.setLastModifiedTime(Files.writeString(file, text), before.modified());
+        } while (FileStamp.read(file).changed().equals(before.changed()));
+    }
+
     private List<TransferItem> items(TransferLocation source) throws IOException {
         return List.copyOf(TransferListing.of(source, endpoint).values());
     }
@@ -166,7 +199,7 @@ class TransfersTest {
             } else if (method.equals("POST") || (method.equals("PUT") && query.isEmpty())) {
                 String text = textAtCommit.getAndSet("");
                 if (!text.isEmpty()) {
-                    Files.writeString(file, text);
+                    rewrite(file, text);
                 }
                 objects.put(key, body);
             }

@@ -19,13 +19,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Copies between local files and a bucket, in parallel parts and with checksums. Blocking and
@@ -34,14 +32,6 @@ import org.jspecify.annotations.Nullable;
 public record FileCopier(RemoteBucket bucket, CopyContext context) {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final long WHOLE_BYTES_MAX = 2 * ContentPart.SPLIT_BYTES;
-
-    /** Differs after a file was written or replaced. */
-    private record Stamp(long sizeBytes, FileTime modified, @Nullable Object inode) {
-        static Stamp read(Path file) throws IOException {
-            BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
-            return new Stamp(found.size(), found.lastModifiedTime(), found.fileKey());
-        }
-    }
 
     /**
      * Uploads a file. Nothing is stored if it changes while it is read.
@@ -56,13 +46,13 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
             throws IOException {
         Map<String, String> headers = ObjectUpload.headers(attributes);
         headers.putAll(overrides);
-        Stamp before = Stamp.read(file);
+        FileStamp before = FileStamp.read(file);
         Written written =
                 new ObjectUpload(bucket, key, headers, Map.of(), context)
                         .run(
                                 ContentPart.split(before.sizeBytes(), WHOLE_BYTES_MAX, Map.of()),
                                 (put, part) -> send(file, before, put, part));
-        if (!before.equals(Stamp.read(file))) {
+        if (!before.equals(FileStamp.read(file))) {
             throw new IOException(
                     file + " keeps changing, so its copy is outdated; copy it again with cp");
         }
@@ -70,7 +60,7 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
     }
 
     /** Reads the part twice, because not every store accepts a checksum after the body. */
-    private Written send(Path file, Stamp before, S3Request put, ContentPart part)
+    private Written send(Path file, FileStamp before, S3Request put, ContentPart part)
             throws IOException {
         AtomicLong unreadBytes = new AtomicLong(part.sizeBytes());
         RawS3Client.Meter meter =
@@ -78,7 +68,7 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
                     context.meter().count(sizeBytes);
                     // The store discards a part whose last piece does not arrive.
                     if (unreadBytes.addAndGet(-sizeBytes) == 0
-                            && !before.equals(Stamp.read(file))) {
+                            && !before.equals(FileStamp.read(file))) {
                         throw new FileSystemException(
                                 file.toString(), null, "it changed during the copy; try again");
                     }

@@ -1,0 +1,29 @@
+package io.cyxcloud.jobs.copy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The state of a file. It differs after the file was written or replaced, unless the write fell
+ * into the same tick of the file system's clock as the one before.
+ *
+ * @param inode identifies the file on this machine. Renaming a directory or redirecting a link puts
+ *     another file at a path without changing any of its times
+ * @param changed the inode's ctime, which unlike {@code modified} cannot be set back
+ */
+public record FileStamp(String inode, long sizeBytes, FileTime modified, FileTime changed) {
+    /** Follows links. Blocking. */
+    public static FileStamp read(Path file) throws IOException {
+        Map<String, Object> found =
+                Files.readAttributes(file, "unix:dev,ino,size,lastModifiedTime,ctime");
+        return new FileStamp(
+                found.get("dev") + ":" + found.get("ino"),
+                (Long) Objects.requireNonNull(found.get("size")),
+                (FileTime) Objects.requireNonNull(found.get("lastModifiedTime")),
+                (FileTime) Objects.requireNonNull(found.get("ctime")));
+    }
+}
