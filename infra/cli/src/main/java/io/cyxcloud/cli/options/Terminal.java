@@ -2,11 +2,7 @@ package io.cyxcloud.cli.options;
 
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
-import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferProgress;
-import io.cyxcloud.tools.transfer.TransferProgress.Outcome;
-import io.cyxcloud.tools.transfer.Transfers;
-import io.cyxcloud.tools.transfer.core.MirrorPlan;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.util.Optional;
@@ -41,19 +37,6 @@ public final class Terminal {
     public static TransferProgress progress(CommandSpec spec, int fileCount, long byteCount) {
         return new TransferProgress(
                 spec.commandLine().getErr(), console().isPresent(), fileCount, byteCount);
-    }
-
-    /** Copies with a progress display and reports each failure. */
-    public static Outcome copy(
-            CommandSpec spec,
-            Transfers transfers,
-            TransferLocation source,
-            TransferLocation target,
-            MirrorPlan plan) {
-        try (TransferProgress progress = progress(spec, plan.copies().size(), plan.copyBytes())) {
-            transfers.copy(source, target, plan.copies(), progress);
-            return progress.outcome();
-        }
     }
 
     /** Prints a line to stdout at once. */

@@ -4,15 +4,17 @@ import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.cli.options.TransferOptions;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
+import io.cyxcloud.tools.transfer.Mirror;
 import io.cyxcloud.tools.transfer.TransferLocation;
+import io.cyxcloud.tools.transfer.TransferProgress;
 import io.cyxcloud.tools.transfer.TransferProgress.Outcome;
 import io.cyxcloud.tools.transfer.Transfers;
 import io.cyxcloud.tools.transfer.core.MirrorPlan;
 import io.cyxcloud.tools.transfer.core.TransferItem;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.PrintWriter;
-import java.time.Duration;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -28,8 +30,9 @@ import picocli.CommandLine.Spec;
         name = "mirror",
         description = "Synchronize a directory or bucket prefix with another.",
         footer = {
-            "Copies each file or object that is missing from TO, differs in size, or is older than"
-                    + " in FROM. A file in TO is also replaced if it is newer.",
+            "Copies each file or object that is missing from TO or has other content there. Content"
+                    + " that is unchanged since the last run is not read again; the record of that"
+                    + " is in ~/.cache/cyxcloud/mirror.",
             "Examples:",
             "  cyxcloud mirror holidays s3://photos/holidays",
             "  cyxcloud mirror --delete s3://photos /backup/photos",
@@ -75,7 +78,8 @@ public final class MirrorCommand implements Callable<Integer> {
 
     private int mirror(Transfers transfers, TransferLocation source, TransferLocation target)
             throws IOException {
-        MirrorPlan plan = transfers.compare(source, target);
+        Mirror mirror = new Mirror(transfers, source, target, cacheDirectory(), Instant.now());
+        MirrorPlan plan = mirror.plan();
         List<TransferItem> surplus = delete ? plan.surplus() : List.of();
         if (!surplus.isEmpty() && plan.copies().isEmpty() && plan.sameCount() == 0) {
             throw new OperatorException(
@@ -89,32 +93,43 @@ public final class MirrorCommand implements Callable<Integer> {
                                     surplus.stream()
                                             .map(item -> new Change("delete", item.label())))
                             .toList());
+            save(mirror);
             return 0;
         }
-        if (target instanceof TransferLocation.Local && !plan.copies().isEmpty()) {
-            awaitNextSecond();
+        boolean isComplete;
+        Outcome copies;
+        try (TransferProgress progress =
+                Terminal.progress(spec, plan.copies().size(), plan.copyBytes())) {
+            isComplete = mirror.apply(plan.copies(), surplus, progress);
+            copies = progress.outcome();
+        } finally {
+            save(mirror);
         }
-        Outcome copies = Terminal.copy(spec, transfers, source, target, plan);
-        if (copies.failed() > 0) { // Skip deletions if any copy failed.
-            Terminal.printResult(spec, json, new Done(copies, plan.sameCount(), 0));
-            return 1;
-        }
-        transfers.delete(target, surplus);
-        Terminal.printResult(spec, json, new Done(copies, plan.sameCount(), surplus.size()));
-        return 0;
+        Terminal.printResult(
+                spec, json, new Done(copies, plan.sameCount(), isComplete ? surplus.size() : 0));
+        return isComplete ? 0 : 1;
     }
 
-    /**
-     * A file gets its object's listed time, in whole seconds. Once that second is over, any later
-     * overwrite has a later time, and the next run finds it.
-     */
-    private static void awaitNextSecond() throws InterruptedIOException {
+    private void save(Mirror mirror) {
         try {
-            Thread.sleep(Duration.ofSeconds(1));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted before the first download");
+            mirror.save();
+        } catch (IOException e) {
+            Terminal.note(
+                    spec,
+                    "cannot write to %s, so the next run reads the content again: %s"
+                            .formatted(cacheDirectory(), e.getMessage()));
         }
+    }
+
+    /** Is below the directory in which the launcher keeps its class archives. */
+    private static Path cacheDirectory() {
+        String service = System.getenv().getOrDefault("CACHE_DIRECTORY", "");
+        if (!service.isEmpty()) {
+            return Path.of(service, "mirror");
+        }
+        String user = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
+        String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+        return Path.of(user.isEmpty() ? home + "/.cache" : user, "cyxcloud", "mirror");
     }
 
     private record Done(Outcome copies, long same, long deleted) {

@@ -77,8 +77,6 @@ class TransferCommandsIT {
         assertThat(cli("mirror", remote, back.toString())).contains("0 of 0", "3 unchanged");
 
         write(back.resolve("a b/new"), 10);
-        // Listings have whole seconds, so a file from the second of its upload is copied again.
-        Files.setLastModifiedTime(back.resolve("a b/new"), FileTime.fromMillis(0));
         Files.delete(back.resolve("large"));
         assertThat(cli("mirror", "--delete", "--dry-run", back.toString(), remote).lines())
                 .containsExactly("copy a b/new", "delete large");
@@ -108,6 +106,18 @@ class TransferCommandsIT {
         }
         assertThat(objects.text("copy/key").asUtf8String()).isEqualTo("BBBB");
         assertThat(directory.resolve("key")).hasContent("BBBB");
+    }
+
+    @Test
+    void mirrorsAnOlderFileOfTheSameSize(TestBucketClient objects) throws IOException {
+        String url = "s3://" + objects.name();
+        for (String text : List.of("AAAA", "BBBB")) {
+            Files.setLastModifiedTime(
+                    Files.writeString(directory.resolve("key"), text), FileTime.fromMillis(0));
+            assertThat(cli("mirror", directory.toString(), url)).contains("1 of 1");
+            assertThat(cli("mirror", directory.toString(), url)).contains("0 of 0", "1 unchanged");
+            assertThat(objects.text("key").asUtf8String()).isEqualTo(text);
+        }
     }
 
     @Test

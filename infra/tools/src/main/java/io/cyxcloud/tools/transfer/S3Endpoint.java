@@ -2,6 +2,7 @@ package io.cyxcloud.tools.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cyxcloud.jobs.copy.ListedContent;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.copy.Retries;
 import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
@@ -11,7 +12,6 @@ import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.s3.protocol.core.Headers;
-import io.cyxcloud.s3.protocol.core.HttpDate;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.s3.protocol.core.XmlChildren;
 import io.cyxcloud.s3.protocol.core.XmlElement;
@@ -86,6 +86,10 @@ public final class S3Endpoint implements AutoCloseable {
 
     RemoteBucket bucket(String name) {
         return RemoteBucket.current(client, name);
+    }
+
+    ListedContent content(Remote object, String etag, long sizeBytes) {
+        return new ListedContent(bucket(object.bucket()), object.key(), etag, sizeBytes);
     }
 
     /** Passes every bucket of the caller to the sink, one page at a time. */
@@ -174,24 +178,6 @@ public final class S3Endpoint implements AutoCloseable {
                                         .filter(next -> !next.isEmpty())
                                         .flatMap(read))
                 .map(Optional::orElseThrow);
-    }
-
-    /**
-     * Returns the most by which the endpoint's clock is ahead of this machine's; 0 if it is behind
-     * or unknown. It takes only the permission to list the prefix.
-     */
-    long clockLeadMs(Remote prefix) {
-        S3Request list =
-                S3Request.of("GET", prefix.bucket(), "")
-                        .with("list-type", "2")
-                        .with("prefix", prefix.asDirectory().key())
-                        .with("max-keys", "1");
-        return request(_ -> {
-            long sentMs = System.currentTimeMillis();
-            Long dateMs = HttpDate.parse(Objects.toString(client.call(list).first("date")));
-            // The header is rounded down to a second.
-            return dateMs == null ? 0 : Math.max(0, dateMs + 1_000 - sentMs);
-        });
     }
 
     /** Returns an object's size and modification time. */

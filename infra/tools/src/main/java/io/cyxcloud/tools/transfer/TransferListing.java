@@ -49,10 +49,7 @@ final class TransferListing {
         add(new TransferItem(name, item.sizeBytes(), item.modifiedMs(), item.etag()));
     }
 
-    /**
-     * Follows links. Broken links and special files are listed as newer than any object, so that
-     * their copy is attempted and fails.
-     */
+    /** Follows links. Broken links and special files are listed too, so that their copy fails. */
     private void scan(Path root) throws IOException {
         if (!Files.exists(root)) {
             return;
@@ -68,9 +65,7 @@ final class TransferListing {
                                 new TransferItem(
                                         name(root, file),
                                         attributes.size(),
-                                        attributes.isRegularFile()
-                                                ? attributes.lastModifiedTime().toMillis()
-                                                : Long.MAX_VALUE,
+                                        attributes.lastModifiedTime().toMillis(),
                                         ""));
                         return FileVisitResult.CONTINUE;
                     }

@@ -3,8 +3,10 @@ package io.cyxcloud.tools.transfer;
 import io.cyxcloud.events.object.Attribute;
 import io.cyxcloud.events.object.AttributePath;
 import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.jobs.copy.ContentMatch;
 import io.cyxcloud.jobs.copy.CopyContext;
 import io.cyxcloud.jobs.copy.FileCopier;
+import io.cyxcloud.jobs.copy.FileStamp;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.copy.RemoteVersion;
 import io.cyxcloud.jobs.copy.VersionCopier;
@@ -17,13 +19,13 @@ import io.cyxcloud.s3.protocol.core.StorageClasses;
 import io.cyxcloud.s3.protocol.core.XmlChildren;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
-import io.cyxcloud.tools.transfer.core.MirrorPlan;
 import io.cyxcloud.tools.transfer.core.TransferItem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,7 +33,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,7 +45,7 @@ import software.amazon.awssdk.core.internal.util.Mimetype;
  * other copies. Blocking.
  */
 public final class Transfers {
-    private static final int PARALLELISM = 16;
+    static final int PARALLELISM = 16;
     private static final int PARTS_IN_FLIGHT = 4;
 
     private final S3Endpoint source;
@@ -75,6 +77,10 @@ public final class Transfers {
         return source;
     }
 
+    S3Endpoint target() {
+        return endpoint;
+    }
+
     /**
      * Returns whether both endpoints serve the same bucket under this name. Two URLs can lead to
      * one cluster, so it starts an upload at the target and looks for it at the source.
@@ -104,34 +110,8 @@ public final class Transfers {
         }
     }
 
-    /**
-     * Plans the changes that make {@code target} a mirror of {@code source}.
-     *
-     * @throws OperatorException if one lies inside the other
-     */
-    public MirrorPlan compare(TransferLocation source, TransferLocation target) throws IOException {
-        SortedMap<String, TransferItem> wanted = list(source, target);
-        SortedMap<String, TransferItem> present = TransferListing.of(target, endpoint);
-        // A prefix that has only its own marker counts as empty.
-        wanted.values().removeIf(item -> item.name().isEmpty() && item.sizeBytes() == 0);
-        present.keySet().removeIf(name -> name.isEmpty() || !canHold(source, name));
-        long clockLeadMs =
-                source instanceof Local && target instanceof Remote to
-                        ? endpoint.clockLeadMs(to)
-                        : 0;
-        MirrorPlan plan = MirrorPlan.of(wanted, present, clockLeadMs);
-        if (source instanceof Remote from) {
-            // Whatever lands below the source would be a source in the next run.
-            requireNoOverlap(
-                    Stream.concat(plan.copies().stream(), plan.surplus().stream()),
-                    target,
-                    from::encloses);
-        }
-        return plan;
-    }
-
     /** Refuses to write or delete items below a target if one of them is a source. */
-    private void requireNoOverlap(
+    void requireNoOverlap(
             Stream<TransferItem> changed, TransferLocation target, Predicate<Remote> isSource) {
         if (target instanceof Remote) {
             changed.map(item -> (Remote) target.resolve(item.name()))
@@ -185,7 +165,7 @@ public final class Transfers {
     }
 
     /** A directory marker's name ends with a slash. That of the listed prefix itself is empty. */
-    private static boolean canHold(TransferLocation place, String name) {
+    static boolean canHold(TransferLocation place, String name) {
         return place instanceof Remote remote
                 ? !(remote.key() + name).isEmpty()
                 : !name.isEmpty() && !name.endsWith("/");
@@ -244,9 +224,11 @@ public final class Transfers {
     /**
      * Copies items from below {@code source} to below {@code target}, and reports each failure.
      *
-     * @throws OperatorException before any change, if a copy would overwrite another's source
+     * @return the successful copies by name
+     * @throws OperatorException before any change, if a copy would overwrite another's source; and
+     *     afterwards, if one download has replaced another
      */
-    public void copy(
+    public Map<String, ContentMatch> copy(
             TransferLocation source,
             TransferLocation target,
             List<TransferItem> items,
@@ -257,15 +239,46 @@ public final class Transfers {
                 && !from.asDirectory().equals(to.asDirectory())) {
             requireNoOverlap(source, target, items);
         }
+        Map<String, ContentMatch> copies = new ConcurrentHashMap<>();
         forEach(
                 items,
                 progress,
-                item ->
-                        copy(
-                                source.resolve(item.name()),
-                                target.resolve(item.name()),
-                                item,
-                                progress));
+                item -> {
+                    String name = item.name();
+                    copies.put(
+                            name, copy(source.resolve(name), target.resolve(name), item, progress));
+                });
+        requireIntact(source, target, copies);
+        return copies;
+    }
+
+    /**
+     * Throws if a file has lost the content of its object. Links, and file systems that ignore case,
+     * give a file several names, so writing or deleting one name can change another.
+     */
+    void requireIntact(
+            TransferLocation from, TransferLocation to, Map<String, ContentMatch> copies) {
+        copies.forEach((name, match) -> {
+            if (from.resolve(name) instanceof Remote object
+                    && to.resolve(name) instanceof Local(Path file)
+                    && !isIntact(object, file, match)) {
+                throw new OperatorException(
+                        "%s no longer has the content of %s. Another program changed it, or a link or the file system makes it the same file as another"
+                                .formatted(file, object));
+            }
+        });
+    }
+
+    private boolean isIntact(Remote object, Path file, ContentMatch match) {
+        FileStamp before = Objects.requireNonNull(match.file());
+        try {
+            FileStamp now = FileStamp.read(file);
+            return now.equals(before)
+                    || source.content(object, match.etags().getFirst(), before.sizeBytes())
+                            .matches(file, now);
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     /** Runs a step for each item in parallel, and reports each failure. */
@@ -293,25 +306,31 @@ public final class Transfers {
     }
 
     /** Copies one file or object. */
-    public void copy(
+    public ContentMatch copy(
             TransferLocation source,
             TransferLocation target,
             TransferItem item,
             TransferProgress progress)
             throws IOException {
-        switch (source) {
-            case Local(Path file) -> upload(file, target, item, progress);
-            case Remote object -> {
-                RemoteVersion original = read(AttributePath.CP, object, target);
-                copyObject(AttributePath.CP, object, original, target, item, progress);
-                if (!original.denied().isEmpty()) {
-                    progress.printLine(
-                            "%s: its %s cannot be read, so the copy may lack them"
-                                    .formatted(source, RemoteVersion.labels(original.denied())));
-                }
-            }
-        }
+        ContentMatch match =
+                switch (source) {
+                    case Local(Path file) -> upload(file, target, item, progress);
+                    case Remote object -> copyReadable(object, target, item, progress);
+                };
         progress.fileCompleted();
+        return match;
+    }
+
+    private ContentMatch copyReadable(
+            Remote object, TransferLocation target, TransferItem item, TransferProgress progress) {
+        RemoteVersion original = read(AttributePath.CP, object, target);
+        ContentMatch match = copyObject(AttributePath.CP, object, original, target, item, progress);
+        if (!original.denied().isEmpty()) {
+            progress.printLine(
+                    "%s: its %s cannot be read, so the copy may lack them"
+                            .formatted(object, RemoteVersion.labels(original.denied())));
+        }
+        return match;
     }
 
     /** Reads what a copy needs, and what a move would lose. */
@@ -328,7 +347,7 @@ public final class Transfers {
     }
 
     /** Copies an object. Throws if a copy in a bucket lacks an attribute that was read. */
-    void copyObject(
+    ContentMatch copyObject(
             AttributePath path,
             Remote from,
             RemoteVersion original,
@@ -336,33 +355,28 @@ public final class Transfers {
             TransferItem item,
             TransferProgress progress) {
         RemoteBucket bucket = source.bucket(from.bucket());
-        tracked(
+        return tracked(
                 item,
                 progress,
-                context -> {
+                context ->
                     switch (target) {
                         case Local(Path file) ->
                                 download(new FileCopier(bucket, context), original, file, item);
                         case Remote to -> {
                             requireCopyable(from, original, to);
                             RemoteBucket into = endpoint.bucket(to.bucket());
-                            write(
+                            yield write(
                                     new VersionCopier(bucket, into, path, overrides(), context),
                                     original,
                                     to.key());
                         }
-                    }
-                });
+                    });
     }
 
-    private static void download(
+    private static ContentMatch download(
             FileCopier files, RemoteVersion original, Path file, TransferItem item) {
         try {
-            var _ =
-                    S3Endpoint.transfer(_ -> {
-                        files.download(original, file, item.modifiedMs());
-                        return file;
-                    });
+            return S3Endpoint.transfer(_ -> files.download(original, file, item.modifiedMs()));
         } catch (OperatorException e) {
             // A check in advance would race with the other downloads.
             for (Path at = file; at != null; at = at.getParent()) {
@@ -390,7 +404,7 @@ public final class Transfers {
         }
     }
 
-    private static void write(VersionCopier copier, RemoteVersion original, String key) {
+    private static ContentMatch write(VersionCopier copier, RemoteVersion original, String key) {
         Written written = S3Endpoint.transfer(_ -> copier.write(original, key, Map.of()));
         try {
             var _ =
@@ -409,10 +423,12 @@ public final class Transfers {
                     .notes()
                     .accept(key, "the copy was not checked, because reading it is denied");
         }
+        return new ContentMatch(List.of(original.listed().etag(), written.etag()), null);
     }
 
     /** Returns only if the object has the file's current content. */
-    void upload(Path file, TransferLocation target, TransferItem item, TransferProgress progress) {
+    ContentMatch upload(
+            Path file, TransferLocation target, TransferItem item, TransferProgress progress) {
         if (!(target instanceof Remote object)) {
             throw new OperatorException("the source or the target must be s3://BUCKET/KEY");
         }
@@ -420,7 +436,7 @@ public final class Transfers {
         ObjectAttributes attributes =
                 ObjectAttributes.DEFAULT.withMetadata(
                         Map.of("content-type", Mimetype.getInstance().getMimetype(file)), Map.of());
-        tracked(item, progress, context -> upload(file, object, attributes, context));
+        return tracked(item, progress, context -> upload(file, object, attributes, context));
     }
 
     /** Uploads a file with the given attributes, except for an ACL. */
@@ -428,12 +444,11 @@ public final class Transfers {
         upload(file, target, attributes, context(_ -> {}, (_, _) -> {}));
     }
 
-    private void upload(
+    private ContentMatch upload(
             Path file, Remote target, ObjectAttributes attributes, CopyContext context) {
-        var _ =
-                S3Endpoint.transfer(_ ->
-                        new FileCopier(endpoint.bucket(target.bucket()), context)
-                                .upload(file, target.key(), attributes, overrides()));
+        return S3Endpoint.transfer(_ ->
+                new FileCopier(endpoint.bucket(target.bucket()), context)
+                        .upload(file, target.key(), attributes, overrides()));
     }
 
     private Map<String, String> overrides() {
@@ -443,10 +458,12 @@ public final class Transfers {
     }
 
     /** Reports the bytes of one copy, and in the end takes back those that were sent twice. */
-    private static void tracked(
-            TransferItem item, TransferProgress progress, Consumer<CopyContext> copy) {
+    private static ContentMatch tracked(
+            TransferItem item,
+            TransferProgress progress,
+            Function<CopyContext, ContentMatch> copy) {
         AtomicLong counted = new AtomicLong();
-        copy.accept(
+        ContentMatch match = copy.apply(
                 context(
                         sizeBytes -> {
                             counted.addAndGet(sizeBytes);
@@ -454,6 +471,7 @@ public final class Transfers {
                         },
                         (key, text) -> progress.printLine(key + ": " + text)));
         progress.addBytes(item.sizeBytes() - counted.get());
+        return match;
     }
 
     private static CopyContext context(RawS3Client.Meter meter, BiConsumer<String, String> notes) {

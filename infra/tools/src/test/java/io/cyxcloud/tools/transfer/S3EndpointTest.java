@@ -1,6 +1,5 @@
 package io.cyxcloud.tools.transfer;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -13,14 +12,11 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
@@ -46,17 +42,17 @@ class S3EndpointTest {
                                 null),
                         Duration.ofSeconds(2),
                         () -> {});
-        Thread responder = Thread.ofVirtual().start(() -> respondOnce(""));
+        Thread responder = Thread.ofVirtual().start(this::respondOnce);
         endpoint.buckets(bucket -> fail("unexpected " + bucket));
         responder.join();
     }
 
-    private void respondOnce(String headers) {
+    private void respondOnce() {
         try (Socket client = server.accept()) {
             var _ = client.getInputStream().read(new byte[10_000]);
             String response =
-                    "HTTP/1.1 200 OK\r\n%sContent-Length: %d\r\n\r\n%s"
-                            .formatted(headers, NO_BUCKETS.length(), NO_BUCKETS);
+                    "HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s"
+                            .formatted(NO_BUCKETS.length(), NO_BUCKETS);
             client.getOutputStream().write(response.getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -67,25 +63,6 @@ class S3EndpointTest {
     void stop() throws IOException {
         endpoint.close();
         server.close();
-    }
-
-    @Test
-    void clockLeadCoversTheWholeSecondOfTheDate() {
-        long latestMs = Instant.parse("2200-01-01T00:00:01Z").toEpochMilli();
-        long beforeMs = System.currentTimeMillis();
-        long leadMs = clockLeadMs("Date: Wed, 01 Jan 2200 00:00:00 GMT\r\n");
-        assertThat(leadMs).isBetween(latestMs - System.currentTimeMillis(), latestMs - beforeMs);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"Date: Thu, 01 Jan 1970 00:00:00 GMT\r\n", "Date: soon\r\n", ""})
-    void clockThatIsBehindOrUnknownHasNoLead(String headers) {
-        assertThat(clockLeadMs(headers)).isZero();
-    }
-
-    private long clockLeadMs(String headers) {
-        var _ = Thread.ofVirtual().start(() -> respondOnce(headers));
-        return endpoint.clockLeadMs(new TransferLocation.Remote("bucket", "prefix"));
     }
 
     @Test

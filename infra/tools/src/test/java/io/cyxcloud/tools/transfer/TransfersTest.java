@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.jobs.copy.CopyContext;
 import io.cyxcloud.jobs.copy.FileCopier;
 import io.cyxcloud.jobs.copy.FileStamp;
+import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
+import io.cyxcloud.tools.transfer.core.MirrorPlan;
 import io.cyxcloud.tools.transfer.core.TransferItem;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -22,13 +25,19 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,16 +50,26 @@ class TransfersTest {
 
     private final Map<String, String> objects = new ConcurrentSkipListMap<>();
     private final AtomicReference<String> textAtCommit = new AtomicReference<>("");
+    private final String listedTime = IsoTime.format(System.currentTimeMillis() + 1_800_000);
+    private final List<String> objectRequests = new CopyOnWriteArrayList<>();
+    private final AtomicReference<UnaryOperator<String>> etags =
+            new AtomicReference<>(TransfersTest::md5);
     private final StringWriter errors = new StringWriter();
     private final TransferProgress progress =
             new TransferProgress(new PrintWriter(errors), false, 2, 0);
+
+    /** Gives objects ETags that look like their MD5s but are not, as Amazon's SSE-KMS does. */
+    private final AtomicBoolean isEncrypted = new AtomicBoolean();
+
     private final HttpServer server;
     private final S3Endpoint endpoint;
     private final Transfers transfers;
     private final Path tree;
     private final Path file;
+    private final Path cache;
 
-    TransfersTest(@TempDir Path tree) throws IOException {
+    TransfersTest(@TempDir Path tree, @TempDir Path cache) throws IOException {
+        this.cache = cache;
         this.tree = tree;
         file = tree.resolve("key");
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -129,7 +148,7 @@ class TransfersTest {
         Files.createSymbolicLink(file, Path.of("abc"));
         objects.put("key", "abc");
 
-        assertThat(transfers.compare(new Local(tree), BUCKET).copies()).hasSize(1);
+        assertThat(plan(new Local(tree), BUCKET).copies()).hasSize(1);
     }
 
     @Test
@@ -143,9 +162,9 @@ class TransfersTest {
                 .hasMessageContaining("overlap at s3://bucket/a/b/x");
         assertThatThrownBy(() -> new Moves(transfers).move(outer, inner, items, progress))
                 .hasMessageContaining("overlap");
-        assertThatThrownBy(() -> transfers.compare(outer, inner)).hasMessageContaining("overlap");
-        assertThatThrownBy(() -> transfers.compare(inner, outer)).hasMessageContaining("overlap");
-        assertThat(transfers.compare(outer, new Remote("bucket", "ab")).copies()).hasSize(2);
+        assertThatThrownBy(() -> plan(outer, inner)).hasMessageContaining("overlap");
+        assertThatThrownBy(() -> plan(inner, outer)).hasMessageContaining("overlap");
+        assertThat(plan(outer, new Remote("bucket", "ab")).copies()).hasSize(2);
     }
 
     @Test
@@ -173,6 +192,191 @@ class TransfersTest {
         assertThat(errors.toString())
                 .contains("x cannot be both a file and a directory")
                 .doesNotContain("Exception");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMirrorUploadsEveryChangeOfTheSameSize(boolean encrypted) throws IOException {
+        isEncrypted.set(encrypted);
+        Path older = Files.writeString(Files.createDirectory(tree.resolve("b")).resolve("k"), "2");
+        Path newer = Files.writeString(Files.createDirectory(tree.resolve("a")).resolve("k"), "1");
+        Files.setLastModifiedTime(older, Files.getLastModifiedTime(newer));
+        Local source = new Local(tree.resolve("a"));
+        assertThat(mirror(source, BUCKET)).isOne();
+        assertUnchanged(source, BUCKET);
+
+        Files.move(tree.resolve("a"), tree.resolve("c"));
+        Files.move(tree.resolve("b"), tree.resolve("a"));
+        assertThat(mirror(source, BUCKET)).as("a renamed directory").isOne();
+        assertThat(objects).containsEntry("k", "2");
+
+        rewrite(newer, "3");
+        assertThat(mirror(source, BUCKET)).as("a restored time").isOne();
+        assertThat(objects).containsEntry("k", "3");
+
+        objects.put("k", "4");
+        assertThat(mirror(source, BUCKET)).as("a late commit, or another client").isOne();
+        assertThat(objects).containsEntry("k", "3");
+        assertUnchanged(source, BUCKET);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMirrorDownloadsEveryChangeOfTheSameSize(boolean encrypted) throws IOException {
+        isEncrypted.set(encrypted);
+        for (String text : List.of("1", "2")) {
+            objects.put("key", text);
+            assertThat(mirror(BUCKET, new Local(tree))).isOne();
+            assertUnchanged(BUCKET, new Local(tree));
+        }
+
+        rewrite(file, "3");
+
+        assertThat(mirror(BUCKET, new Local(tree))).isOne();
+        assertThat(file).hasContent("2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMirrorCopiesEveryChangeOfTheSameSize(boolean encrypted) throws IOException {
+        isEncrypted.set(encrypted);
+        Remote source = new Remote("bucket", "a");
+        Remote target = new Remote("bucket", "b");
+        objects.putAll(Map.of("a/k", "1", "b/k", "1"));
+        assertThat(mirror(source, target)).isZero();
+
+        for (String changed : List.of("b/k", "a/k")) {
+            objects.put(changed, "2");
+            assertThat(mirror(source, target)).isOne();
+            assertThat(objects.get("b/k")).isEqualTo(objects.get("a/k"));
+            assertUnchanged(source, target);
+        }
+    }
+
+    @Test
+    void equalEtagsThatAreNoDigestsProveNothing() throws IOException {
+        etags.set(_ -> "1");
+        objects.putAll(Map.of("a/k", "1", "b/k", "2"));
+
+        assertThat(plan(new Remote("bucket", "a"), new Remote("bucket", "b")).copies()).hasSize(1);
+    }
+
+    @Test
+    void anEtagIsComputedWithoutARequest() throws IOException {
+        objects.put("key", "x".repeat((32 << 20) + 1));
+        Files.writeString(file, objects.get("key"));
+        String part = md5("x".repeat(16 << 20));
+        byte[] ofParts =
+                MessageDigests.of("MD5").digest(HexFormat.of().parseHex(part + part + md5("x")));
+
+        for (String etag :
+                List.of(md5(Files.readString(file)), HexFormat.of().formatHex(ofParts) + "-3")) {
+            etags.set(_ -> etag);
+            assertThat(plan(new Local(tree), BUCKET).copies()).isEmpty();
+        }
+        assertThat(objectRequests).isEmpty();
+    }
+
+    @Test
+    void aFileThatHasJustChangedIsComparedAgain() throws IOException {
+        isEncrypted.set(true);
+        objects.put("key", "1");
+        Instant now = FileStamp.read(Files.writeString(file, "1")).changed().toInstant();
+
+        for (int run = 0; run < 2; run++) {
+            Mirror mirror = new Mirror(transfers, new Local(tree), BUCKET, cache, now);
+            assertThat(mirror.plan().copies()).isEmpty();
+            mirror.save();
+        }
+
+        assertThat(objectRequests).containsExactly("GET", "GET");
+    }
+
+    @Test
+    void aDamagedCacheIsReplacedAndAnUnusedOneRemoved() throws IOException {
+        Path unused = Files.setLastModifiedTime(Files.createFile(cache.resolve("x")), FileTime.fromMillis(1));
+        isEncrypted.set(true);
+        Files.writeString(file, "1");
+        assertThat(mirror(new Local(tree), BUCKET)).isOne();
+        assertThat(unused).doesNotExist();
+        try (Stream<Path> files = Files.list(cache)) {
+            Files.write(files.findFirst().orElseThrow(), new byte[] {-1, 0});
+        }
+
+        assertThat(mirror(new Local(tree), BUCKET)).isZero();
+        assertUnchanged(new Local(tree), BUCKET);
+    }
+
+    @Test
+    void twoObjectsInOneFileAreAFailure() throws IOException {
+        objects.putAll(Map.of("a/x", "1", "b/x", "2"));
+        Files.createSymbolicLink(tree.resolve("b"), Files.createDirectory(tree.resolve("a")));
+
+        assertThatThrownBy(() -> transfers.copy(BUCKET, new Local(tree), items(BUCKET), progress))
+                .hasMessageContaining("no longer has the content");
+        assertThatThrownBy(() -> mirror(BUCKET, new Local(tree)))
+                .hasMessageContaining("no longer has the content");
+    }
+
+    @Test
+    void deletingWhatALinkLeadsToIsAFailure() throws IOException {
+        objects.put("key", "1");
+        Files.createSymbolicLink(file, Files.writeString(tree.resolve("surplus"), "1"));
+
+        assertThatThrownBy(() -> mirror(BUCKET, new Local(tree)))
+                .hasMessageContaining("no longer has the content");
+        assertThat(mirror(BUCKET, new Local(tree))).isOne();
+        assertThat(file).hasContent("1");
+    }
+
+    @Test
+    void deletingAnotherHardLinkIsNoFailure() throws IOException {
+        objects.put("key", "1");
+        Files.createLink(tree.resolve("surplus"), Files.writeString(file, "1"));
+
+        assertThat(mirror(BUCKET, new Local(tree))).isZero();
+    }
+
+    @Test
+    void nothingIsDeletedAfterAFailedCopy() throws IOException {
+        objects.put("key/below", "1");
+        Files.createSymbolicLink(file, Path.of("unmounted"));
+        Mirror mirror = new Mirror(transfers, new Local(tree), BUCKET, cache, Instant.now());
+        MirrorPlan plan = mirror.plan();
+
+        assertThat(mirror.apply(plan.copies(), plan.surplus(), progress)).isFalse();
+        assertThat(objects).containsOnlyKeys("key/below");
+    }
+
+    /** Mirrors with deletion, long after the last change, and returns the number of copies. */
+    private int mirror(TransferLocation source, TransferLocation target) throws IOException {
+        Instant later = Instant.now().plusSeconds(3_600);
+        Mirror mirror = new Mirror(transfers, source, target, cache, later);
+        MirrorPlan plan = mirror.plan();
+        assertThat(mirror.apply(plan.copies(), plan.surplus(), progress))
+                .as(errors::toString)
+                .isTrue();
+        mirror.save();
+        return plan.copies().size();
+    }
+
+    private void assertUnchanged(TransferLocation source, TransferLocation target)
+            throws IOException {
+        objectRequests.clear();
+        assertThat(mirror(source, target)).isZero();
+        assertThat(objectRequests).isEmpty();
+    }
+
+    private MirrorPlan plan(TransferLocation source, TransferLocation target) throws IOException {
+        return new Mirror(transfers, source, target, cache, Instant.now()).plan();
+    }
+
+    private String etag(String key) {
+        return etags.get().apply((isEncrypted.get() ? key : "") + objects.getOrDefault(key, ""));
+    }
+
+    private static String md5(String text) {
+        return HexFormat.of().formatHex(MessageDigests.of("MD5").digest(text.getBytes(UTF_8)));
     }
 
     /** Replaces a file's content and keeps its inode and its time, as {@code cp -p} can. */
@@ -203,8 +407,17 @@ class TransfersTest {
                 }
                 objects.put(key, body);
             }
+            if (!key.isEmpty()) {
+                objectRequests.add(method);
+            }
+            if (exchange.getRequestHeaders().getFirst("x-amz-copy-source") instanceof String from) {
+                objects.put(key, objects.getOrDefault(from.replaceFirst("^/?bucket/", ""), ""));
+                response = "<Copied><ETag>%s</ETag></Copied>".formatted(etag(key));
+            } else if (query.matches("(tagging|annotation).*")) {
+                response = "";
+            }
             var headers = exchange.getResponseHeaders();
-            headers.set("ETag", "e");
+            headers.set("ETag", etag(key));
             headers.set("Last-Modified", "Mon, 04 Mar 2019 05:06:07 GMT");
             headers.set("Content-Length", Integer.toString(response.length()));
             boolean hasBody = !method.equals("HEAD") && !response.isEmpty();
@@ -215,14 +428,14 @@ class TransfersTest {
         }
     }
 
-    /** Every object is newer than any file. */
+    /** Every object is newer than any file, but not than the start of {@link #mirror}. */
     private String listing(String query) {
         String prefix = query.replaceFirst(".*prefix=([^&]*).*|.*", "$1");
         return objects.entrySet().stream()
                 .filter(one -> one.getKey().startsWith(prefix))
                 .map(one ->
-                        "<Contents><Key>%s</Key><ETag>e</ETag><Size>%d</Size><LastModified>2200-01-01T00:00:00.000Z</LastModified></Contents>"
-                                .formatted(one.getKey(), one.getValue().length()))
+                        "<Contents><Key>%s</Key><ETag>%s</ETag><Size>%d</Size><LastModified>%s</LastModified></Contents>"
+                                .formatted(one.getKey(), etag(one.getKey()), one.getValue().length(), listedTime))
                 .collect(Collectors.joining("", "<R><IsTruncated>false</IsTruncated>", "</R>"));
     }
 }

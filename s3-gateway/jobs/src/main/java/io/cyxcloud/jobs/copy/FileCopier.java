@@ -36,12 +36,12 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
     /**
      * Uploads a file. Nothing is stored if it changes while it is read.
      *
-     * <p>A change during the commit leaves an object that is outdated, but newer than the file. The
-     * failure is then {@linkplain Retries#isTransient transient}, so that the caller replaces it.
+     * <p>A change during the commit leaves an outdated object. The failure is then {@linkplain
+     * Retries#isTransient transient}, so that the caller replaces it.
      *
      * @param overrides headers that replace those of the attributes
      */
-    public Written upload(
+    public ContentMatch upload(
             Path file, String key, ObjectAttributes attributes, Map<String, String> overrides)
             throws IOException {
         Map<String, String> headers = ObjectUpload.headers(attributes);
@@ -56,7 +56,7 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
             throw new IOException(
                     file + " keeps changing, so its copy is outdated; copy it again with cp");
         }
-        return written;
+        return new ContentMatch(List.of(written.etag()), before);
     }
 
     /** Reads the part twice, because not every store accepts a checksum after the body. */
@@ -87,7 +87,8 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
     }
 
     /** Downloads a version. The file appears under its name when it is complete and synced. */
-    public void download(RemoteVersion version, Path file, long modifiedMs) throws IOException {
+    public ContentMatch download(RemoteVersion version, Path file, long modifiedMs)
+            throws IOException {
         Path absolute = file.toAbsolutePath();
         DurableFiles.createParents(absolute);
         List<ContentPart> uploaded = ContentPart.of(bucket, version);
@@ -103,7 +104,12 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
                     context.partsInFlightMax(),
                     part -> Retries.of(_ -> receive(version.listed(), part, partial)));
             Files.setLastModifiedTime(partial, FileTime.fromMillis(modifiedMs));
+            FileStamp written = FileStamp.read(partial);
             DurableFiles.move(partial, absolute);
+            // The rename changes the ctime. Any other difference is the work of another writer.
+            FileStamp moved = FileStamp.read(absolute);
+            return new ContentMatch(
+                    List.of(version.listed().etag()), moved.equalsButCtime(written) ? moved : written);
         } finally {
             Files.deleteIfExists(partial);
         }
@@ -135,7 +141,7 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
         }
     }
 
-    private static String checksum(FileChannel file, ContentPart part, ChecksumAlgorithm algorithm)
+    static String checksum(FileChannel file, ContentPart part, ChecksumAlgorithm algorithm)
             throws IOException {
         RunningChecksum checksum = algorithm.start();
         ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);

@@ -26,4 +26,8 @@ public record FileStamp(String inode, long sizeBytes, FileTime modified, FileTim
                 (FileTime) Objects.requireNonNull(found.get("lastModifiedTime")),
                 (FileTime) Objects.requireNonNull(found.get("ctime")));
     }
+
+    boolean equalsButCtime(FileStamp other) {
+        return equals(new FileStamp(other.inode, other.sizeBytes, other.modified, changed));
+    }
 }

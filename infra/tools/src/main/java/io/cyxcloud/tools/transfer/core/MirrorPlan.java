@@ -1,7 +1,7 @@
 package io.cyxcloud.tools.transfer.core;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -20,19 +20,14 @@ public record MirrorPlan(List<TransferItem> copies, List<TransferItem> surplus, 
     /**
      * Compares two listings keyed by name.
      *
-     * @param clockLeadMs the most by which the target's clock is ahead of that of the source files
+     * @param same the names that are known to have the same content on both sides
      */
     public static MirrorPlan of(
             SortedMap<String, TransferItem> source,
             SortedMap<String, TransferItem> target,
-            long clockLeadMs) {
-        List<TransferItem> copies = new ArrayList<>();
-        source.forEach((name, item) -> {
-            TransferItem existing = target.get(name);
-            if (existing == null || !item.isUpToDateCopy(existing, clockLeadMs)) {
-                copies.add(item);
-            }
-        });
+            Set<String> same) {
+        List<TransferItem> copies =
+                source.values().stream().filter(item -> !same.contains(item.name())).toList();
         List<TransferItem> surplus =
                 target.values().stream().filter(item -> !source.containsKey(item.name())).toList();
         return new MirrorPlan(copies, surplus, source.size() - copies.size());

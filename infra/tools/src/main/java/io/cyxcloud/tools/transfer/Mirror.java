@@ -1,0 +1,178 @@
+package io.cyxcloud.tools.transfer;
+
+import io.cyxcloud.jobs.copy.ContentMatch;
+import io.cyxcloud.jobs.copy.FileStamp;
+import io.cyxcloud.jobs.copy.ListedContent;
+import io.cyxcloud.jobs.copy.ParallelKeys;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.tools.transfer.TransferLocation.Local;
+import io.cyxcloud.tools.transfer.TransferLocation.Remote;
+import io.cyxcloud.tools.transfer.core.MirrorPlan;
+import io.cyxcloud.tools.transfer.core.TransferItem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a mirror. An item is skipped only if its content is known to be equal on both sides:
+ * either {@link ListedContent} finds that now, or an earlier run did and neither side has changed.
+ *
+ * <p>The times of the two sides are never compared. Even an object that is newer than its file's
+ * ctime may be outdated: the file's directory was renamed, the file changed before the commit, or
+ * another client wrote the object. Blocking, and used by one thread.
+ */
+public final class Mirror {
+    /** Exceeds the coarsest tick of a file system's clock, FAT's 2 seconds. */
+    private static final Duration TICK_MAX = Duration.ofSeconds(3);
+
+    private final Transfers transfers;
+    private final TransferLocation source;
+    private final TransferLocation target;
+    private final Instant start;
+    private final MatchCache cache;
+    private final Map<String, ContentMatch> matches = new ConcurrentHashMap<>();
+
+    /**
+     * Prepares a run. At least one location must be in a bucket.
+     *
+     * @param start the current time
+     */
+    public Mirror(
+            Transfers transfers,
+            TransferLocation source,
+            TransferLocation target,
+            Path cacheDirectory,
+            Instant start) {
+        this.transfers = transfers;
+        this.source = source;
+        this.target = target;
+        this.start = start;
+        this.cache = new MatchCache(cacheDirectory, identity(source) + "\0" + identity(target));
+    }
+
+    /** Leaves out the endpoint, because {@code --direct} has another one in each run. */
+    private static String identity(TransferLocation location) {
+        return switch (location) {
+            case Local(Path path) -> path.toAbsolutePath().toString();
+            case Remote remote -> remote.asDirectory().toString();
+        };
+    }
+
+    /**
+     * Plans the changes that make the target a mirror of the source.
+     *
+     * @throws OperatorException if one lies inside the other
+     */
+    public MirrorPlan plan() throws IOException {
+        SortedMap<String, TransferItem> wanted = transfers.list(source, target);
+        SortedMap<String, TransferItem> present = TransferListing.of(target, transfers.target());
+        // A prefix that has only its own marker counts as empty.
+        wanted.values().removeIf(item -> item.name().isEmpty() && item.sizeBytes() == 0);
+        present.keySet().removeIf(name -> name.isEmpty() || !Transfers.canHold(source, name));
+        ParallelKeys.forEach(
+                wanted.values(),
+                Transfers.PARALLELISM,
+                item -> {
+                    TransferItem copy = present.get(item.name());
+                    ContentMatch match = copy == null ? null : compare(item, copy);
+                    if (match != null) {
+                        matches.put(item.name(), match);
+                    }
+                });
+        MirrorPlan plan = MirrorPlan.of(wanted, present, matches.keySet());
+        if (source instanceof Remote from) {
+            // Whatever lands below the source would be a source in the next run.
+            transfers.requireNoOverlap(
+                    Stream.concat(plan.copies().stream(), plan.surplus().stream()),
+                    target,
+                    from::encloses);
+        }
+        return plan;
+    }
+
+    /** Returns null if the contents differ or cannot be read. The copy then reports any failure. */
+    private @Nullable ContentMatch compare(TransferItem item, TransferItem copy) {
+        String name = item.name();
+        try {
+            if (source.resolve(name) instanceof Local(Path file)) {
+                return compare(name, file, content(transfers.target(), target, copy));
+            }
+            ListedContent original = content(transfers.source(), source, item);
+            if (target.resolve(name) instanceof Local(Path file)) {
+                return compare(name, file, original);
+            }
+            var match = new ContentMatch(List.of(item.etag(), copy.etag()), null);
+            boolean isSame =
+                    item.sizeBytes() == copy.sizeBytes()
+                            && (cache.contains(name, match)
+                                    || original.matches(content(transfers.target(), target, copy)));
+            return isSame ? match : null;
+        } catch (IOException | OperatorException _) {
+            return null;
+        }
+    }
+
+    private @Nullable ContentMatch compare(String name, Path file, ListedContent object)
+            throws IOException {
+        FileStamp stamp = FileStamp.read(file);
+        var match = new ContentMatch(List.of(object.etag()), stamp);
+        boolean isSame =
+                Files.isRegularFile(file)
+                        && stamp.sizeBytes() == object.sizeBytes()
+                        && (cache.contains(name, match) || object.matches(file, stamp));
+        return isSame ? match : null;
+    }
+
+    private static ListedContent content(
+            S3Endpoint endpoint, TransferLocation prefix, TransferItem item) {
+        return endpoint.content(
+                (Remote) prefix.resolve(item.name()), item.etag(), item.sizeBytes());
+    }
+
+    /**
+     * Copies items and reports each failure. If there is none, it deletes the surplus.
+     *
+     * @return whether every copy succeeded
+     * @throws OperatorException if a file in the target does not have its content afterwards
+     */
+    public boolean apply(
+            List<TransferItem> copies, List<TransferItem> surplus, TransferProgress progress)
+            throws IOException {
+        Map<String, ContentMatch> copied = transfers.copy(source, target, copies, progress);
+        matches.putAll(copied);
+        if (copied.size() < copies.size()) {
+            return false;
+        }
+        transfers.delete(target, surplus);
+        transfers.requireIntact(source, target, matches);
+        return true;
+    }
+
+    /** Saves the matches of this run, so that the next one need not read their content. */
+    public void save() throws IOException {
+        cache.write(matches.entrySet().stream().filter(one -> isSettled(one.getValue())), start);
+    }
+
+    /**
+     * Returns whether the next write must change the stamp, which it need not do within one tick;
+     * see Git's "racy-git". A download's ctime is always recent, but it gets its object's time, and a
+     * write would replace that.
+     */
+    private boolean isSettled(ContentMatch match) {
+        FileStamp file = match.file();
+        if (file == null) {
+            return true;
+        }
+        FileTime time = target instanceof Local ? file.modified() : file.changed();
+        return time.toInstant().isBefore(start.minus(TICK_MAX));
+    }
+}
