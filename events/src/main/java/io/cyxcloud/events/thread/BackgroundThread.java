@@ -50,6 +50,10 @@ public final class BackgroundThread {
         }
     }
 
+    public synchronized boolean hasStarted() {
+        return thread != null;
+    }
+
     public boolean isStopping() {
         return stopping.getCount() == 0;
     }

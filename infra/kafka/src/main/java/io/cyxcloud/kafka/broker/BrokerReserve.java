@@ -1,5 +1,6 @@
 package io.cyxcloud.kafka.broker;
 
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.BrokerDisk;
 import io.cyxcloud.shardstore.engine.log.SpaceReserve;
@@ -44,7 +45,7 @@ final class BrokerReserve implements AutoCloseable {
     private final FileStore disk;
     private final SpaceReserve reserve;
     private final long freeBytesMin;
-    private final Thread thread = Thread.ofPlatform().daemon().name("reserve").unstarted(this::run);
+    private final BackgroundThread thread = new BackgroundThread("reserve");
 
     BrokerReserve(Path directory) throws IOException {
         this.directory = directory;
@@ -89,13 +90,13 @@ final class BrokerReserve implements AutoCloseable {
 
     /** Starts the thread that maintains the reserve. */
     void start() {
-        thread.start();
+        thread.start(this::run);
     }
 
-    private void run() {
+    private void run() throws InterruptedException {
         long sizeBytes = Math.min(freeBytesMin / 2, RESERVE_BYTES_MAX);
         long freeBefore = Long.MAX_VALUE;
-        while (true) {
+        while (!thread.isStopping()) {
             try {
                 long free = disk.getUsableSpace();
                 if (free < freeBytesMin / 4 && freeBefore - free <= SLOW_BYTES_MAX) {
@@ -107,20 +108,13 @@ final class BrokerReserve implements AutoCloseable {
             } catch (IOException e) {
                 LOG.debug("could not read the free space of {}", directory, e);
             }
-            try {
-                Thread.sleep(
-                        Math.clamp(
-                                (freeBefore - freeBytesMin) / WRITE_BYTES_PER_MS,
-                                POLL_MS_MIN,
-                                POLL_MS_MAX));
-            } catch (InterruptedException e) {
-                return; // closed
-            }
+            long untilFullMs = (freeBefore - freeBytesMin) / WRITE_BYTES_PER_MS;
+            Thread.sleep(Math.clamp(untilFullMs, POLL_MS_MIN, POLL_MS_MAX));
         }
     }
 
     @Override
     public void close() {
-        thread.interrupt();
+        thread.interrupt(Duration.ZERO);
     }
 }

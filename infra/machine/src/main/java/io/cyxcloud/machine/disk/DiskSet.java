@@ -3,6 +3,7 @@ package io.cyxcloud.machine.disk;
 import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.DiskName;
 import io.cyxcloud.machine.core.DiskState;
@@ -70,12 +71,10 @@ public final class DiskSet implements AutoCloseable {
     private final Map<Bay, Inspection> found = new LinkedHashMap<>();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Semaphore wakeups = new Semaphore(0);
+    private final BackgroundThread thread = new BackgroundThread("disk-monitor");
     private Optional<MachineIdentity> identity = Optional.empty();
     private Set<UUID> retired = Set.of();
     private volatile @Nullable DiskMonitor monitor;
-    private @Nullable Thread thread;
-    private volatile boolean isWatching;
-    private volatile boolean closed;
 
     private DiskSet() {}
 
@@ -245,7 +244,7 @@ public final class DiskSet implements AutoCloseable {
                 }
             }
         }
-        if (failures.size() == pending.size() && (!pending.isEmpty() || isWatching)) {
+        if (failures.size() == pending.size() && (!pending.isEmpty() || thread.hasStarted())) {
             throw new IOException("no disk can be written " + failures);
         }
     }
@@ -330,12 +329,8 @@ public final class DiskSet implements AutoCloseable {
      * @param eachRound runs about once a second, on the thread that calls the listeners
      */
     public void watch(Runnable eachRound, Supplier<LogUse> log) {
-        isWatching = true;
-        thread =
-                Thread.ofPlatform()
-                        .daemon()
-                        .name("disk-monitor")
-                        .start(() -> monitorUntilClosed(eachRound, log));
+        thread.wakeWith(wakeups::release);
+        thread.start(() -> monitorUntilClosed(eachRound, log));
     }
 
     /** Returns the working disks by number; before activation, all that are not retired. */
@@ -405,11 +400,11 @@ public final class DiskSet implements AutoCloseable {
 
     private void monitorUntilClosed(Runnable eachRound, Supplier<LogUse> log) {
         long nextRoundNs = System.nanoTime() + ROUND.toNanos();
-        while (!closed) {
+        while (!thread.isStopping()) {
             try {
                 var _ = wakeups.tryAcquire(nextRoundNs - System.nanoTime(), TimeUnit.NANOSECONDS);
                 var _ = wakeups.drainPermits();
-                if (closed) {
+                if (thread.isStopping()) {
                     return;
                 }
                 if (System.nanoTime() - nextRoundNs >= 0) {
@@ -429,15 +424,7 @@ public final class DiskSet implements AutoCloseable {
 
     /** Stops watching, so that nothing is started or formatted while the roles stop. */
     public void stopWatching() {
-        closed = true;
-        wakeups.release();
-        try {
-            if (thread != null) {
-                var _ = thread.join(STOP_TIMEOUT);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        thread.stop(STOP_TIMEOUT);
     }
 
     /** Releases the locks. */

@@ -2,6 +2,7 @@ package io.cyxcloud.placement.projection;
 
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RestartBackoff;
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.placement.projection.ProjectionPositions.Position;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -9,8 +10,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -39,8 +38,7 @@ public final class Projection implements AutoCloseable {
     private final KafkaAccess kafka;
     private final Consumer<String> onFailure;
     private final RestartBackoff backoff = new RestartBackoff("the projection");
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private final Thread thread;
+    private final BackgroundThread thread = new BackgroundThread("projection");
     private volatile long lagRecords = UNKNOWN;
 
     /**
@@ -51,7 +49,8 @@ public final class Projection implements AutoCloseable {
     public static Projection start(
             ProjectionConfig config, KafkaAccess kafka, Consumer<String> onFailure) {
         Projection projection = new Projection(config, kafka, onFailure);
-        projection.thread.start();
+        projection.thread.wakeWith(projection.backoff::close);
+        projection.thread.start(projection::run);
         return projection;
     }
 
@@ -59,7 +58,6 @@ public final class Projection implements AutoCloseable {
         this.config = config;
         this.kafka = kafka;
         this.onFailure = onFailure;
-        this.thread = Thread.ofPlatform().name("projection").unstarted(this::run);
     }
 
     /**
@@ -90,24 +88,13 @@ public final class Projection implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
-        backoff.close();
-        thread.interrupt();
-        try {
-            if (!thread.join(STOP_MAX)) {
-                LOG.warn("PostgreSQL projection did not stop within the shutdown timeout");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!thread.interrupt(STOP_MAX)) {
+            LOG.warn("PostgreSQL projection did not stop within the shutdown timeout");
         }
     }
 
-    private boolean isClosing() {
-        return closing.getCount() == 0;
-    }
-
     private void run() {
-        while (!isClosing()) {
+        while (!thread.isStopping()) {
             try {
                 ProjectionDatabase.migrate(config);
                 try (Connection database = ProjectionDatabase.connect(config);
@@ -134,7 +121,7 @@ public final class Projection implements AutoCloseable {
 
     private void backOff(Exception failure) {
         lagRecords = UNKNOWN;
-        if (!isClosing()) {
+        if (!thread.isStopping()) {
             backoff.backoff(failure);
         }
     }
@@ -150,7 +137,7 @@ public final class Projection implements AutoCloseable {
             return;
         }
         LOG.info("another process is writing to {}; waiting for the writer lock", config);
-        while (!closing.await(LOCK_RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+        while (thread.pause(LOCK_RETRY_INTERVAL)) {
             if (ProjectionDatabase.tryAcquireWriterLock(database)) {
                 return;
             }
@@ -165,7 +152,7 @@ public final class Projection implements AutoCloseable {
         long lastLoggedNs = System.nanoTime();
         long lastPurgeNs = lastLoggedNs - ACCESS_LOG_PURGE_INTERVAL.toNanos();
         boolean caughtUp = false;
-        while (!isClosing()) {
+        while (!thread.isStopping()) {
             if (System.nanoTime() - lastPurgeNs >= ACCESS_LOG_PURGE_INTERVAL.toNanos()) {
                 lastPurgeNs = System.nanoTime();
                 ProjectionDatabase.deleteAccessLogBefore(

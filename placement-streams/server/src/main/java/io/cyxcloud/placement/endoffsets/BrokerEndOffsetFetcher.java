@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.endoffsets;
 
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.placement.protocol.WakeupBatch;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -73,7 +74,7 @@ final class BrokerEndOffsetFetcher implements AutoCloseable {
     private final ChannelBuilder security;
     private final ConcurrentMap<TopicPartition, Integer> epochs;
     private final EndOffsetRequestQueue waiting = new EndOffsetRequestQueue();
-    private final Thread thread;
+    private final BackgroundThread thread;
 
     // Accessed only by the fetcher thread.
     private @Nullable BrokerConnection connection;
@@ -98,7 +99,8 @@ final class BrokerEndOffsetFetcher implements AutoCloseable {
         this.resolver = resolver;
         this.security = security;
         this.epochs = epochs;
-        this.thread = Thread.ofPlatform().daemon().name("log-ends-" + broker.id()).start(this::run);
+        this.thread = new BackgroundThread("log-ends-" + broker.id());
+        thread.start(this::run);
     }
 
     Node broker() {
@@ -112,11 +114,7 @@ final class BrokerEndOffsetFetcher implements AutoCloseable {
     @Override
     public void close() {
         waiting.close();
-        try {
-            thread.join(STOP_MAX);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        thread.stop(STOP_MAX);
     }
 
     private void run() {

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.endoffsets;
 
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.placement.endoffsets.BrokerEndOffsetFetcher.Role;
 import io.cyxcloud.placement.query.EndOffsetSource;
@@ -56,7 +57,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
     private final ConcurrentMap<TopicPartition, Integer> epochs = new ConcurrentHashMap<>();
     private final Map<Integer, BrokerEndOffsetFetcher> brokers = new ConcurrentHashMap<>();
     private final Map<Integer, BrokerEndOffsetFetcher> witnesses = new ConcurrentHashMap<>();
-    private final Thread thread;
+    private final BackgroundThread thread = new BackgroundThread("log-leaders");
     private volatile String leaderAddresses = "";
     private volatile long lastResponseNs = System.nanoTime();
 
@@ -80,7 +81,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
         this.kafka = kafka;
         this.local = local;
         this.lookup = lookup;
-        this.thread = Thread.ofPlatform().daemon().name("log-leaders").start(this::run);
+        thread.start(this::run);
     }
 
     @Override
@@ -137,11 +138,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
     public void close() {
         unrouted.close();
         lookup.wakeup();
-        try {
-            thread.join(STOP_MAX);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        thread.stop(STOP_MAX);
         brokers.values().forEach(BrokerEndOffsetFetcher::close);
         witnesses.values().forEach(BrokerEndOffsetFetcher::close);
     }

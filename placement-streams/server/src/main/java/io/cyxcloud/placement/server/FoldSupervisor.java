@@ -8,6 +8,7 @@ import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.integrity.LogMonitor;
@@ -69,9 +70,8 @@ final class FoldSupervisor implements AutoCloseable {
     private final Supplier<KafkaStreams> newStreams;
     private final Semaphore wake = new Semaphore(0);
     private final IntegrityView integrity;
-    private final Thread thread;
+    private final BackgroundThread thread = new BackgroundThread("fold-supervisor");
     private volatile @Nullable KafkaStreams streams;
-    private volatile boolean closed;
 
     // confined to the supervisor thread once it has started
     private @Nullable LogMonitor monitor;
@@ -103,13 +103,12 @@ final class FoldSupervisor implements AutoCloseable {
         this.changelogs = changelogs;
         this.newStreams = newStreams;
         this.integrity = new IntegrityView(kafka, _ -> wake.release());
-        this.thread = Thread.ofPlatform().daemon().name("fold-supervisor").unstarted(this::run);
     }
 
     /** Starts the folds, unless a reconciliation is in progress. */
     void start() {
         follow(integrity.state());
-        thread.start();
+        thread.start(this::run);
     }
 
     /** Returns the group's assignment; empty while the folds do not run. */
@@ -141,7 +140,7 @@ final class FoldSupervisor implements AutoCloseable {
      * Ends the folds through {@code stop}, which need not wait for them. Call {@link #close} next.
      */
     void abandon(Consumer<KafkaStreams> stop) {
-        closed = true;
+        thread.stop(Duration.ZERO);
         KafkaStreams running = streams;
         streams = null;
         if (running != null) {
@@ -154,7 +153,7 @@ final class FoldSupervisor implements AutoCloseable {
      * that.
      */
     void handOver() {
-        stopSupervising();
+        thread.interrupt(STOP_MAX);
         drain();
         stopFolds();
     }
@@ -177,23 +176,13 @@ final class FoldSupervisor implements AutoCloseable {
 
     @Override
     public void close() {
-        stopSupervising();
+        thread.interrupt(STOP_MAX);
         stopFolds();
         integrity.close();
     }
 
-    private void stopSupervising() {
-        closed = true;
-        thread.interrupt();
-        try {
-            thread.join(STOP_MAX.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     private void run() {
-        while (!closed) {
+        while (!thread.isStopping()) {
             try {
                 var _ = wake.tryAcquire(STEP_EVERY.toMillis(), TimeUnit.MILLISECONDS);
                 step();
@@ -201,7 +190,7 @@ final class FoldSupervisor implements AutoCloseable {
                 break;
             } catch (ExecutionException | IOException | RuntimeException e) {
                 String failure = e.getClass().getName();
-                if (!closed && !failure.equals(lastFailure)) {
+                if (!thread.isStopping() && !failure.equals(lastFailure)) {
                     LOG.warn("Cannot check the integrity of the log; retrying: {}", e.toString());
                 }
                 lastFailure = failure;
@@ -255,7 +244,7 @@ final class FoldSupervisor implements AutoCloseable {
             stopFolds();
             closeMonitor();
         }
-        if (streams == null && !state.reconciling() && !closed) {
+        if (streams == null && !state.reconciling() && !thread.isStopping()) {
             generation = state.generation();
             published = false;
             nextCheckNs = System.nanoTime();

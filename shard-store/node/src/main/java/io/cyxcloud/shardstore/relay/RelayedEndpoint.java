@@ -1,5 +1,6 @@
 package io.cyxcloud.shardstore.relay;
 
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.TlsFiles;
@@ -17,6 +18,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -53,9 +55,8 @@ public final class RelayedEndpoint implements AutoCloseable {
     private final NetThreads threads;
     private final PeerCredentials credentials;
     private final int keepaliveTimeoutMs;
-    private final Thread thread;
+    private final BackgroundThread thread;
     private volatile @Nullable NodeEndpoint current;
-    private volatile boolean closed;
 
     /**
      * Creates the endpoint.
@@ -88,13 +89,12 @@ public final class RelayedEndpoint implements AutoCloseable {
         this.server = server;
         this.threads = threads;
         this.credentials = PeerCredentials.client(tls);
-        this.thread =
-                Thread.ofPlatform().daemon().name("relay-" + self).unstarted(this::reconnectLoop);
+        this.thread = new BackgroundThread("relay-" + self);
     }
 
     /** Starts connecting to the relays. */
     public void start() {
-        thread.start();
+        thread.start(this::reconnectLoop);
     }
 
     /** Returns the relay through which clients reach the node, or empty if there is none. */
@@ -102,16 +102,12 @@ public final class RelayedEndpoint implements AutoCloseable {
         return Optional.ofNullable(current);
     }
 
-    private void reconnectLoop() {
+    private void reconnectLoop() throws InterruptedException {
         int backoffMs = BACKOFF_MS_MIN;
-        try {
-            while (!closed) {
-                backoffMs = tryRelays() ? BACKOFF_MS_MIN : Math.min(2 * backoffMs, BACKOFF_MS_MAX);
-                // Jitter keeps nodes that lost the same relay from reconnecting at once.
-                Thread.sleep(ThreadLocalRandom.current().nextInt(backoffMs / 2, backoffMs));
-            }
-        } catch (InterruptedException e) {
-            // The endpoint was closed.
+        while (!thread.isStopping()) {
+            backoffMs = tryRelays() ? BACKOFF_MS_MIN : Math.min(2 * backoffMs, BACKOFF_MS_MAX);
+            // Jitter keeps nodes that lost the same relay from reconnecting at once.
+            Thread.sleep(ThreadLocalRandom.current().nextInt(backoffMs / 2, backoffMs));
         }
     }
 
@@ -214,12 +210,6 @@ public final class RelayedEndpoint implements AutoCloseable {
     /** Disconnects from the relay. Existing client connections continue to be served. */
     @Override
     public void close() {
-        closed = true;
-        thread.interrupt();
-        try {
-            thread.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        thread.interrupt(ChronoUnit.FOREVER.getDuration());
     }
 }

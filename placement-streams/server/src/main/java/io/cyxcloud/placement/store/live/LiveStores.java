@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.store.live;
 
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.placement.store.CheckpointSource;
 import io.cyxcloud.placement.store.LiveRows;
 import java.io.IOException;
@@ -54,8 +55,7 @@ public final class LiveStores implements AutoCloseable {
     private final Path root;
     private final Map<TopicPartition, StoreSlot> slots = new ConcurrentHashMap<>();
     private final StoreMaintenance maintenance;
-    private final Thread thread;
-    private volatile boolean isClosed;
+    private final BackgroundThread thread = new BackgroundThread("store-maintenance");
 
     /**
      * Creates the stores without touching the state directory.
@@ -76,7 +76,6 @@ public final class LiveStores implements AutoCloseable {
                         settings, changelogs, checkpoints, lossListener, new Semaphore(LOADS_MAX));
         root = settings.stateDir().resolve("stores");
         maintenance = new StoreMaintenance(slots.values(), context, isSettled);
-        thread = Thread.ofPlatform().daemon().name("store-maintenance").unstarted(this::maintain);
     }
 
     /** Returns the supplier of a store for the topology. */
@@ -102,8 +101,8 @@ public final class LiveStores implements AutoCloseable {
                 LOG.warn("Cannot report the position of the store {}: {}", slot, e.toString());
             }
         }
-        if (thread.getState() == Thread.State.NEW) {
-            thread.start();
+        if (!thread.hasStarted()) {
+            thread.start(this::maintain);
         }
     }
 
@@ -163,7 +162,7 @@ public final class LiveStores implements AutoCloseable {
      * @throws IOException if a store fails, or makes no progress for a minute
      */
     public void purge() throws IOException, InterruptedException {
-        if (thread.getState() == Thread.State.NEW) {
+        if (!thread.hasStarted()) {
             throw new IOException("cannot purge the stores before the folds have started");
         }
         maintenance.purge();
@@ -172,15 +171,10 @@ public final class LiveStores implements AutoCloseable {
     /** Opens no store from now on, even for a stream thread that was abandoned and still runs. */
     @Override
     public void close() {
-        isClosed = true;
-        thread.interrupt();
+        thread.interrupt(Duration.ZERO);
         stop();
-        try {
-            if (thread.isAlive() && !thread.join(STOP_TIMEOUT)) {
-                LOG.warn("The maintenance of the stores did not stop within {}", STOP_TIMEOUT);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!thread.stop(STOP_TIMEOUT)) {
+            LOG.warn("The maintenance of the stores did not stop within {}", STOP_TIMEOUT);
         }
         context.changelogs().close();
     }
@@ -241,7 +235,7 @@ public final class LiveStores implements AutoCloseable {
                                         settings.stateDir().resolve(settings.applicationId()),
                                         changelog),
                                 context,
-                                () -> isClosed));
+                                thread::isStopping));
     }
 
     private static boolean isStandby(StateStoreContext task) {
@@ -259,14 +253,9 @@ public final class LiveStores implements AutoCloseable {
         }
     }
 
-    private void maintain() {
-        try {
-            while (true) {
-                Thread.sleep(MAINTENANCE_EVERY);
-                maintenance.step();
-            }
-        } catch (InterruptedException _) {
-            // The instance is stopping.
+    private void maintain() throws InterruptedException {
+        while (thread.pause(MAINTENANCE_EVERY)) {
+            maintenance.step();
         }
     }
 }
