@@ -14,7 +14,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -151,7 +150,7 @@ public final class SchemaRegistry implements SchemaSource {
 
     private static void add(ZipOutputStream zip, Version version) throws IOException {
         String content = version.schema().toString();
-        String hash = sha256(content);
+        String hash = MessageDigests.sha256Hex(content);
         int id = SchemaBundle.idOf(version.schema());
         String artifact = "groups/" + GROUP + "/artifacts/" + version.name();
         entry(
@@ -188,10 +187,5 @@ public final class SchemaRegistry implements SchemaSource {
         zip.putNextEntry(new ZipEntry(name));
         zip.write(content.getBytes(StandardCharsets.UTF_8));
         zip.closeEntry();
-    }
-
-    private static String sha256(String text) {
-        return HexFormat.of()
-                .formatHex(MessageDigests.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
     }
 }

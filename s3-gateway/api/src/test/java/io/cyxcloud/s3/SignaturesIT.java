@@ -6,6 +6,7 @@ import static io.cyxcloud.s3.LoopbackGateway.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.s3.auth.core.AmzDate;
 import io.cyxcloud.s3.auth.core.Authentication;
 import io.cyxcloud.s3.auth.core.Authenticator;
@@ -19,7 +20,6 @@ import io.cyxcloud.s3.auth.core.SigningScope;
 import io.cyxcloud.s3.post.core.PostFields;
 import io.cyxcloud.s3.post.core.PostSignature;
 import io.cyxcloud.s3.protocol.core.Addressing;
-import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.HttpDate;
 import io.cyxcloud.s3.protocol.core.Regions;
@@ -98,13 +98,13 @@ class SignaturesIT {
                 CanonicalRequest.of(
                         RequestHead.of("PUT", url.getPath(), headers),
                         List.of("host", "x-amz-date"),
-                        Hashes.sha256Hex(signedBody));
+                        MessageDigests.sha256Hex(signedBody));
         String signature =
                 scope.key(USER.secretKey())
                         .sign(CanonicalRequest.stringToSign(canonical, date, scope));
         return HttpRequest.newBuilder(url)
                 .header("x-amz-date", date)
-                .header("x-amz-content-sha256", Hashes.sha256Hex(signedBody))
+                .header("x-amz-content-sha256", MessageDigests.sha256Hex(signedBody))
                 .header(
                         "Authorization",
                         "AWS4-HMAC-SHA256 Credential=ann/%s,SignedHeaders=host;x-amz-date,Signature=%s"
@@ -188,7 +188,7 @@ class SignaturesIT {
 
         HttpRequest.Builder url =
                 HttpRequest.newBuilder(gateway.presignPut("/signed/k", _ -> {}))
-                        .header("x-amz-content-sha256", Hashes.sha256Hex("x"));
+                        .header("x-amz-content-sha256", MessageDigests.sha256Hex("x"));
         assertThat(send(url.PUT(BodyPublishers.ofString("x")).build()).statusCode()).isEqualTo(200);
         assertThat(send(url.PUT(BodyPublishers.ofString("y")).build()).body())
                 .contains("XAmzContentSHA256Mismatch");
@@ -205,7 +205,7 @@ class SignaturesIT {
                         .build();
         HttpRequest added =
                 HttpRequest.newBuilder(LoopbackGateway.presign(put, USER))
-                        .header("x-amz-content-sha256", Hashes.sha256Hex("y"))
+                        .header("x-amz-content-sha256", MessageDigests.sha256Hex("y"))
                         .PUT(BodyPublishers.ofString("y"))
                         .build();
         assertThat(send(added).body()).contains("<Code>AccessDenied</Code>");

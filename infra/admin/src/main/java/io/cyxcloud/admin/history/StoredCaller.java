@@ -3,10 +3,10 @@ package io.cyxcloud.admin.history;
 import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.identity.UserCredentials;
-import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.RequestHead;
@@ -52,7 +52,7 @@ record StoredCaller(
                         job,
                         new StoredCaller(
                                 key.accessKey(),
-                                Hashes.sha256Hex(key.secretKey()),
+                                MessageDigests.sha256Hex(key.secretKey()),
                                 key.root(),
                                 caller.origin(),
                                 caller.peer().address(),
@@ -87,7 +87,7 @@ record StoredCaller(
         try {
             Credential key =
                     users.require(accessKey, headers.get(TOKEN), System.currentTimeMillis());
-            if (Hashes.sha256Hex(key.secretKey()).equals(secretHash)) {
+            if (MessageDigests.sha256Hex(key.secretKey()).equals(secretHash)) {
                 return key;
             }
         } catch (S3Exception e) {

@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.auth.core;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.s3.protocol.core.Hashes;
 
 /**
@@ -54,7 +55,7 @@ public final class ChunkSigner {
                                 amzDate,
                                 scope.text(),
                                 previous,
-                                Hashes.sha256Hex(canonicalTrailer)));
+                                MessageDigests.sha256Hex(canonicalTrailer)));
         return previous;
     }
 }

@@ -1,6 +1,6 @@
 package io.cyxcloud.s3.auth.core;
 
-import io.cyxcloud.s3.protocol.core.Hashes;
+import io.cyxcloud.events.checksum.MessageDigests;
 
 /**
  * The session behind a temporary access key.
@@ -35,7 +35,7 @@ public record Session(String role, String name, String sourceKey, long issuedMs)
     public static String sourceOf(Credential key) {
         return key.accessKey()
                 + "/"
-                + Hashes.sha256Hex(key.accessKey() + key.secretKey())
+                + MessageDigests.sha256Hex(key.accessKey() + key.secretKey())
                         .substring(0, FINGERPRINT_CHARS);
     }
 

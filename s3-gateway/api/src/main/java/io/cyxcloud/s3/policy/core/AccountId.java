@@ -1,8 +1,8 @@
 package io.cyxcloud.s3.policy.core;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.EntityRow;
-import io.cyxcloud.s3.protocol.core.Hashes;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ public final class AccountId {
     private AccountId() {}
 
     public static String of(String ownerId) {
-        long hash = Long.parseLong(Hashes.sha256Hex(ownerId), 0, HASH_DIGITS, 16);
+        long hash = Long.parseLong(MessageDigests.sha256Hex(ownerId), 0, HASH_DIGITS, 16);
         return Long.toString(COUNT + hash % COUNT).substring(1);
     }
 

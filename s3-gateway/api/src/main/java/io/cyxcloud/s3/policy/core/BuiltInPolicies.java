@@ -1,9 +1,9 @@
 package io.cyxcloud.s3.policy.core;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.identity.BuiltInPolicy;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityRow;
-import io.cyxcloud.s3.protocol.core.Hashes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +87,7 @@ public final class BuiltInPolicies {
     }
 
     private static EntityRow row(BuiltInPolicy policy) {
-        String id = ID_PREFIX + Hashes.sha256Hex(policy.name()).substring(0, ID_HASH_CHARS);
+        String id = ID_PREFIX + MessageDigests.sha256Hex(policy.name()).substring(0, ID_HASH_CHARS);
         return EntityRow.of(
                 Entity.policy(policy.name()), id, description(policy), document(policy), 0);
     }

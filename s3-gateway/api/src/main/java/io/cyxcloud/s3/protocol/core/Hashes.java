@@ -1,6 +1,5 @@
 package io.cyxcloud.s3.protocol.core;
 
-import io.cyxcloud.events.checksum.MessageDigests;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -15,10 +14,6 @@ public final class Hashes {
             "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 
     private Hashes() {}
-
-    public static String sha256Hex(String text) {
-        return hex(MessageDigests.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
-    }
 
     public static String hex(byte[] bytes) {
         return HexFormat.of().formatHex(bytes);

@@ -3,6 +3,7 @@ package io.cyxcloud.s3.auth.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.Regions;
@@ -279,9 +280,9 @@ class SigV4Test {
                         NOW);
         assertThat(verified.payload()).isEqualTo(PayloadMode.Streaming.SIGNED);
         ChunkSigner chain = ChunkSigner.of(verified);
-        assertThat(chain.chunk(Hashes.sha256Hex("a".repeat(65536))))
+        assertThat(chain.chunk(MessageDigests.sha256Hex("a".repeat(65536))))
                 .isEqualTo("ad80c730a21e5b8d04586a2213dd63b9a0e99e0e2307b0ade35a65485a288648");
-        assertThat(chain.chunk(Hashes.sha256Hex("a".repeat(1024))))
+        assertThat(chain.chunk(MessageDigests.sha256Hex("a".repeat(1024))))
                 .isEqualTo("0055627c9e194cb4542bae2aa5492e3c1575bbb81b612b7d234b86a503ef5497");
         assertThat(chain.chunk(Hashes.EMPTY_SHA256))
                 .isEqualTo("b6c6ea8a5354eaf15b3cb7646744f4275b71ea724fed81ceb9323e279d449df9");
