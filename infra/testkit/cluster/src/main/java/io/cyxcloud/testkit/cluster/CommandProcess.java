@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /**
@@ -28,7 +29,10 @@ public final class CommandProcess implements AutoCloseable {
      */
     public CommandProcess(Path output, List<String> javaFlags, String... arguments)
             throws IOException {
-        ProcessBuilder builder = TestInstallation.command(List.of(), javaFlags, List.of(arguments));
+        this(output, TestInstallation.command(List.of(), javaFlags, List.of(arguments)));
+    }
+
+    CommandProcess(Path output, ProcessBuilder builder) throws IOException {
         this.output = output;
         this.process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
@@ -84,6 +88,9 @@ public final class CommandProcess implements AutoCloseable {
     /** Sends SIGKILL, and waits until the process has ended. */
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.destroyForcibly()
+                .onExit()
+                .orTimeout(TestServer.WAIT_MAX.toSeconds(), TimeUnit.SECONDS)
+                .join();
     }
 }

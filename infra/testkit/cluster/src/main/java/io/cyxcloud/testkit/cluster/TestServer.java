@@ -54,7 +54,7 @@ public final class TestServer implements AutoCloseable {
     private final Path directory;
     private final List<Path> disks = new ArrayList<>();
     private Map<String, String> environment = Map.of();
-    private volatile @Nullable Process process;
+    private volatile @Nullable CommandProcess process;
     private int startCount;
 
     /**
@@ -126,7 +126,7 @@ public final class TestServer implements AutoCloseable {
 
     /** Returns the latest server process. */
     public ProcessHandle process() {
-        return Objects.requireNonNull(process).toHandle();
+        return Objects.requireNonNull(process).handle();
     }
 
     /** Finds the running server as a command on its machine does. */
@@ -154,11 +154,7 @@ public final class TestServer implements AutoCloseable {
         builder.environment().putAll(environment);
         builder.environment().put("CYXCLOUD_ROOT_ACCESS_KEY", ROOT.accessKey());
         builder.environment().put("CYXCLOUD_ROOT_SECRET_KEY", ROOT.secret());
-        process =
-                builder.redirectErrorStream(true)
-                        .redirectOutput(outputFile(startCount).toFile())
-                        .start();
-        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+        process = new CommandProcess(outputFile(startCount), builder);
     }
 
     /** Waits until the server prints that it accepts writes. */
@@ -223,8 +219,8 @@ public final class TestServer implements AutoCloseable {
     /** Sends SIGTERM, and checks that the server stops cleanly. */
     public void stop() {
         requireAlive();
-        Objects.requireNonNull(process).destroy();
-        assertThat(awaitExitCode()).as("exit code of %s:%n%s", this, outputTail()).isZero();
+        int exitCode = Objects.requireNonNull(process).stop();
+        assertThat(exitCode).as("exit code of %s:%n%s", this, outputTail()).isZero();
     }
 
     /** Sends SIGKILL, and waits until the process has ended. */
@@ -235,15 +231,13 @@ public final class TestServer implements AutoCloseable {
     }
 
     public int awaitExitCode() {
-        await().atMost(WAIT_MAX).until(() -> !isAlive());
-        return Objects.requireNonNull(process).exitValue();
+        return Objects.requireNonNull(process).awaitExitCode();
     }
 
     @Override
     public void close() {
         if (process != null) {
-            process.destroyForcibly();
-            var _ = awaitExitCode();
+            process.close();
         }
     }
 
