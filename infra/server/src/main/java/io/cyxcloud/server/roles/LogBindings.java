@@ -19,13 +19,8 @@ final class LogBindings {
     private static final String MARKER_PREFIX = "log-id-";
     private static final String FORMER = "former-";
 
-    private final String logId;
     private boolean isDeclared;
     private boolean isRestored;
-
-    LogBindings(String logId) {
-        this.logId = logId;
-    }
 
     void apply(BindingEvent event) {
         isDeclared = true;
@@ -41,9 +36,10 @@ final class LogBindings {
      * Binds the directories to this log, unless one belongs to another that it does not replace. A
      * failing directory is skipped while another works. Blocking.
      *
+     * @param logId the id of this log
      * @throws OperatorException if one belongs to another log
      */
-    void bind(List<Path> directories) throws IOException {
+    void bind(String logId, List<Path> directories) throws IOException {
         List<Path> others = new ArrayList<>();
         WorkingDirectories.forEach(
                 directories, "read the log's id in", one -> others.addAll(markers(one)));
@@ -60,10 +56,10 @@ final class LogBindings {
                             .formatted(directories, boundId, logId, LogGuard.ADVICE));
         }
 
-        WorkingDirectories.forEach(directories, "record the log's id in", this::mark);
+        WorkingDirectories.forEach(directories, "record the log's id in", one -> mark(logId, one));
     }
 
-    private void mark(Path directory) throws IOException {
+    private static void mark(String logId, Path directory) throws IOException {
         Path own = directory.resolve(MARKER_PREFIX + logId);
         if (!Files.exists(own)) {
             var _ = Files.createFile(own);

@@ -45,6 +45,7 @@ public final class LogGuard implements AutoCloseable {
     private final Admin admin;
     private final BackgroundThread thread = new BackgroundThread("log-guard");
     private volatile String logId = "";
+    private volatile boolean wasDeclared; // when the directories were bound
 
     private LogGuard(KafkaAccess kafka, List<Path> directories) {
         this.kafka = kafka;
@@ -59,7 +60,7 @@ public final class LogGuard implements AutoCloseable {
      * @throws LogUnavailableException if the log cannot be read or written
      */
     public static boolean declareNewCluster(KafkaAccess kafka) throws InterruptedException {
-        if (read(kafka, "").isDeclared()) {
+        if (read(kafka).isDeclared()) {
             return false;
         }
         var created = List.of(new LogCreated(System.currentTimeMillis()));
@@ -90,6 +91,9 @@ public final class LogGuard implements AutoCloseable {
     static LogGuard admitMetadata(CyxConfig config, ProcessContext context)
             throws IOException, InterruptedException {
         LogGuard guard = admit(context, List.of(config.machine().metadataDir()));
+        if (guard.wasDeclared) {
+            return guard;
+        }
         try (BrokerLink broker = new BrokerLink(config.kafka(), context.startup())) {
             context.startup().await(guard::undeclared);
             broker.awaitTopics(); // A recovery declares its log shortly before it ends.
@@ -107,10 +111,10 @@ public final class LogGuard implements AutoCloseable {
     }
 
     private Optional<String> undeclared() throws InterruptedException {
-        if (read(kafka, logId).isDeclared()) {
+        Thread.sleep(CHECK_INTERVAL);
+        if (read(kafka).isDeclared()) {
             return Optional.empty();
         }
-        Thread.sleep(CHECK_INTERVAL);
         return Optional.of(
                 "the log is empty. %s. If this is a new cluster, run 'cyxcloud topics create --new-cluster'"
                         .formatted(ADVICE));
@@ -142,12 +146,14 @@ public final class LogGuard implements AutoCloseable {
     }
 
     private void bind(String id) throws IOException {
-        read(kafka, id).bind(directories);
+        LogBindings bindings = read(kafka);
+        bindings.bind(id, directories);
+        wasDeclared = bindings.isDeclared();
         logId = id;
     }
 
-    private static LogBindings read(KafkaAccess kafka, String logId) {
-        LogBindings bindings = new LogBindings(logId);
+    private static LogBindings read(KafkaAccess kafka) {
+        LogBindings bindings = new LogBindings();
         EventTail.readAll(kafka, Topics.LOG_BINDINGS, (_, _, event) -> bindings.apply(event));
         return bindings;
     }

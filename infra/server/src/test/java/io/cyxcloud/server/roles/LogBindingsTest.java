@@ -13,47 +13,48 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LogBindingsTest {
-    private final LogBindings log = new LogBindings("new");
+    private final LogBindings log = new LogBindings();
 
     @Test
     void aNewClusterDoesNotTakeOverDirectories(@TempDir Path used, @TempDir Path empty)
             throws IOException {
-        new LogBindings("old").bind(List.of(used));
+        new LogBindings().bind("old", List.of(used));
         assertThat(log.isDeclared()).isFalse();
-        assertRefuses(log, List.of(empty, used), "old");
+        assertRefuses(log, "new", List.of(empty, used), "old");
 
         log.apply(new LogCreated(0));
         assertThat(log.isDeclared()).isTrue();
-        assertRefuses(log, List.of(empty, used), "old");
+        assertRefuses(log, "new", List.of(empty, used), "old");
         assertThat(empty).isEmptyDirectory();
     }
 
     @Test
     void aRestoredLogTakesOverDirectoriesForGood(@TempDir Path used) throws IOException {
-        LogBindings old = new LogBindings("old");
+        LogBindings old = new LogBindings();
         old.apply(new LogRestored("older"));
-        old.bind(List.of(used));
+        old.bind("old", List.of(used));
 
         log.apply(new LogRestored("old"));
         assertThat(log.isDeclared()).isTrue();
-        log.bind(List.of(used));
-        assertRefuses(old, List.of(used), "new");
+        log.bind("new", List.of(used));
+        assertRefuses(old, "old", List.of(used), "new");
     }
 
     @Test
     void aFailedDiskStopsOnlyANodeWithoutAnother(@TempDir Path working) throws IOException {
         Path unreadable = Files.createFile(working.resolve("file"));
         Path readOnly = Path.of("/proc/self");
-        assertThatThrownBy(() -> log.bind(List.of(unreadable, readOnly)))
+        assertThatThrownBy(() -> log.bind("new", List.of(unreadable, readOnly)))
                 .isInstanceOf(IOException.class);
 
         List<Path> all = List.of(unreadable, readOnly, working);
-        new LogBindings("old").bind(all);
-        assertRefuses(log, all, "old");
+        new LogBindings().bind("old", all);
+        assertRefuses(log, "new", all, "old");
     }
 
-    private static void assertRefuses(LogBindings log, List<Path> directories, String boundId) {
-        assertThatThrownBy(() -> log.bind(directories))
+    private static void assertRefuses(
+            LogBindings log, String logId, List<Path> directories, String boundId) {
+        assertThatThrownBy(() -> log.bind(logId, directories))
                 .hasMessageContainingAll("belongs to log " + boundId, "cyxcloud recover");
     }
 }
