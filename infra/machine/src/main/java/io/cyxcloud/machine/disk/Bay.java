@@ -117,6 +117,7 @@ final class Bay {
     void label(DiskLabel label) throws IOException {
         calls.call(() -> {
             label.write(path);
+            Files.deleteIfExists(path.resolve(Disk.SHARED).resolve(Disk.RESERVED_ID));
             return label;
         });
     }

@@ -17,6 +17,10 @@ import java.util.UUID;
  */
 public record Disk(Path root, DiskLabel label) {
     static final String SHARED = "cluster";
+
+    /** The file in {@link #SHARED} that holds the machine's id until the disk has a label. */
+    static final String RESERVED_ID = "machine-id";
+
     static final String SHARDS = "shards";
     static final String LOG = "log";
     static final String STATE = "state";

@@ -45,7 +45,6 @@ public final class DiskSet implements AutoCloseable {
     private static final Duration ROUND = Duration.ofSeconds(1);
     private static final Duration PROBE_PATIENCE = Duration.ofMillis(100);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
-    private static final String RESERVED_ID = "machine-id";
 
     /** Receives changes after {@link #activate}, one at a time. It must not block. */
     public interface Listener {
@@ -251,7 +250,8 @@ public final class DiskSet implements AutoCloseable {
 
     /**
      * Locks the directories of a machine that has no {@link #identity} yet, and returns a random
-     * machine id. The id is durable, so that a join which is repeated after a crash is recognized.
+     * machine id. The id is stored until the disks have labels, so that a join which is repeated
+     * after a crash is recognized.
      *
      * @param remembered disks that servers on this host have had, whose mount points must be
      *     mounted
@@ -287,7 +287,7 @@ public final class DiskSet implements AutoCloseable {
                         .findFirst()
                         .orElseGet(UUID::randomUUID);
         for (Path directory : shared) {
-            DurableFiles.replace(directory.resolve(RESERVED_ID), id + "\n");
+            DurableFiles.replace(directory.resolve(Disk.RESERVED_ID), id + "\n");
         }
         return id;
     }
@@ -295,7 +295,7 @@ public final class DiskSet implements AutoCloseable {
     private static Optional<UUID> reservedId(Path shared) {
         try {
             return Optional.of(
-                    UUID.fromString(Files.readString(shared.resolve(RESERVED_ID)).strip()));
+                    UUID.fromString(Files.readString(shared.resolve(Disk.RESERVED_ID)).strip()));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }

@@ -426,6 +426,9 @@ class DiskSetTest {
         Started machine = restart("b", "a");
         assertThat(machine.roster.identity().id()).isEqualTo(id);
         assertThat(machine.states()).containsExactly("d1 ACTIVE", "d2 ACTIVE");
+        for (Disk disk : machine.disks.healthy()) {
+            assertThat(disk.shared().resolve(Disk.RESERVED_ID)).doesNotExist();
+        }
     }
 
     @Test
