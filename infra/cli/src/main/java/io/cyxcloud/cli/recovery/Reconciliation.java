@@ -63,8 +63,7 @@ record Reconciliation(
                     "\n",
                     "Metadata matches the log again, and shard deletion has resumed.",
                     lost,
-                    "Next: run 'cyxcloud verify',"
-                            + " and run 'cyxcloud projection --reset' if you use the projection.");
+                    "Next: run 'cyxcloud verify'.");
         }
     }
 

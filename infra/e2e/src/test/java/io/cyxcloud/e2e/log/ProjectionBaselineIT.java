@@ -10,6 +10,9 @@ import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.DirectoryBackupStore;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
+import io.cyxcloud.events.integrity.IntegrityEvent.LogDiverged;
+import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileFinished;
+import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileStarted;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogArchive.Query;
@@ -27,6 +30,7 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.projection.LocalPostgres;
 import io.cyxcloud.placement.projection.Projection;
 import io.cyxcloud.placement.projection.ProjectionConfig;
+import io.cyxcloud.placement.projection.ProjectionLag;
 import io.cyxcloud.testkit.cluster.TestBroker;
 import io.cyxcloud.testkit.cluster.TestPorts;
 import java.nio.file.Path;
@@ -97,7 +101,24 @@ class ProjectionBaselineIT {
 
             Projection.reset(config);
             assertProjects("3 4 5", 1);
+            assertPausesUntilReconciled();
         }
+    }
+
+    private void assertPausesUntilReconciled() {
+        byte[] key = RecordKeys.ofText("reconcile");
+        List<String> failures = new CopyOnWriteArrayList<>();
+        try (Projection projection = Projection.start(config, kafka, failures::add)) {
+            await().atMost(WAIT_MAX).until(() -> projection.lagRecords().isPresent());
+            log.append(Topics.LOG_INTEGRITY, key, new LogDiverged(0, "test", 0)).join();
+            await().atMost(WAIT_MAX).until(() -> projection.lagRecords().isEmpty());
+
+            log.append(Topics.LOG_INTEGRITY, key, new ReconcileStarted(1, 0)).join();
+            log.append(Topics.LOG_INTEGRITY, key, new ReconcileFinished(1, 0)).join();
+            await().atMost(WAIT_MAX).until(() -> projection.lagRecords().orElse(1) == 0);
+        }
+        assertThat(failures).isEmpty();
+        assertThat(ProjectionLag.of(config, kafka)).as("of the new generation").isNotEmpty();
     }
 
     private void replace(int deleted, int stored) {

@@ -106,7 +106,7 @@ public final class LogPermissions {
                             .add(TRANSACTIONAL_ID, Scope.PREFIX, "cyx-repair-", WRITE)
                             .any(CLUSTER, IDEMPOTENT_WRITE);
             case PROJECTION -> {
-                Grants grants = client();
+                Grants grants = client().read(Topics.LOG_INTEGRITY);
                 ProjectedTopics.ALL.forEach(projected -> grants.read(projected.topic()));
                 yield grants;
             }

@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.projection;
 
+import io.cyxcloud.events.integrity.IntegrityState;
+import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.thread.BackgroundThread;
@@ -25,10 +27,14 @@ import org.slf4j.LoggerFactory;
  * <p>One thread reads, folds and writes. It retries unavailable brokers and databases with
  * exponential backoff of up to ten seconds. An unreadable record stops the projection, and so does
  * a gap in the log that no baseline replaces.
+ *
+ * <p>A log that has lost records reuses their offsets, so a position cannot reveal the loss. The
+ * projection therefore pauses while the log is not intact, and rebuilds the tables after a
+ * reconciliation.
  */
 public final class Projection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Projection.class);
-    private static final Duration LOCK_RETRY_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     private static final Duration PROGRESS_LOG_INTERVAL = Duration.ofSeconds(10);
     private static final Duration ACCESS_LOG_PURGE_INTERVAL = Duration.ofMinutes(1);
     private static final Duration STOP_MAX = Duration.ofSeconds(10);
@@ -79,7 +85,8 @@ public final class Projection implements AutoCloseable {
 
     /**
      * Returns the number of log records not yet projected. The result is empty while the log or the
-     * database is unavailable, and while another process holds the writer lock.
+     * database is unavailable, while the log is not intact, and while another process holds the
+     * writer lock.
      */
     public OptionalLong lagRecords() {
         long known = lagRecords;
@@ -98,9 +105,10 @@ public final class Projection implements AutoCloseable {
             try {
                 ProjectionDatabase.migrate(config);
                 try (Connection database = ProjectionDatabase.connect(config);
+                        IntegrityView integrity = new IntegrityView(kafka, _ -> {});
                         ProjectionLogReader log = new ProjectionLogReader(kafka)) {
                     awaitWriterLock(database);
-                    follow(database, log);
+                    follow(database, log, integrity);
                 }
             } catch (InterruptedException e) {
                 LOG.debug("closing", e);
@@ -137,22 +145,37 @@ public final class Projection implements AutoCloseable {
             return;
         }
         LOG.info("another process is writing to {}; waiting for the writer lock", config);
-        while (thread.pause(LOCK_RETRY_INTERVAL)) {
+        while (thread.pause(RETRY_INTERVAL)) {
             if (ProjectionDatabase.tryAcquireWriterLock(database)) {
                 return;
             }
         }
     }
 
-    private void follow(Connection database, ProjectionLogReader log)
+    private IntegrityState awaitIntact(IntegrityView integrity) throws InterruptedException {
+        IntegrityState state = integrity.state();
+        if (!state.isIntact()) {
+            LOG.warn("{} may be wrong, and is rebuilt after 'cyxcloud recover' has run", config);
+        }
+        while (!state.isIntact()) {
+            Thread.sleep(RETRY_INTERVAL);
+            state = integrity.state();
+        }
+        return state;
+    }
+
+    /** Returns when the projection is closed, or the log's integrity changes. */
+    private void follow(Connection database, ProjectionLogReader log, IntegrityView integrity)
             throws SQLException, InterruptedException {
+        IntegrityState intact = awaitIntact(integrity);
+        Map<TopicPartition, Position> initialPositions = log.initialPositions(intact.generation());
         log.seek(
-                log.skipExpired(database, positions(database, log.initialPositions())),
+                log.skipExpired(database, positions(database, initialPositions)),
                 System.currentTimeMillis() - config.accessLogRetention().toMillis());
         long lastLoggedNs = System.nanoTime();
         long lastPurgeNs = lastLoggedNs - ACCESS_LOG_PURGE_INTERVAL.toNanos();
         boolean caughtUp = false;
-        while (!thread.isStopping()) {
+        while (!thread.isStopping() && integrity.state().equals(intact)) {
             if (System.nanoTime() - lastPurgeNs >= ACCESS_LOG_PURGE_INTERVAL.toNanos()) {
                 lastPurgeNs = System.nanoTime();
                 ProjectionDatabase.deleteAccessLogBefore(
@@ -174,16 +197,22 @@ public final class Projection implements AutoCloseable {
                 LOG.info("{} is {} records behind the log", config, lag);
             }
         }
+        lagRecords = UNKNOWN;
     }
 
     /**
      * Returns the offset at which each partition resumes, and registers partitions that the
-     * database does not know yet.
+     * database does not know yet. Empties the tables first if their log has been reconciled.
      */
-    private static Map<TopicPartition, Long> positions(
+    static Map<TopicPartition, Long> positions(
             Connection database, Map<TopicPartition, Position> initialPositions)
             throws SQLException {
         Map<TopicPartition, Position> known = ProjectionPositions.read(database);
+        if (isReconciled(known, initialPositions)) {
+            LOG.warn("the log was recovered after a loss; rebuilding the tables");
+            ProjectionDatabase.truncate(database);
+            known.clear();
+        }
         Map<TopicPartition, Position> unknown = new HashMap<>(initialPositions);
         unknown.keySet().removeAll(known.keySet());
         ProjectionPositions.add(database, unknown);
@@ -202,5 +231,17 @@ public final class Projection implements AutoCloseable {
             next.put(partition, position.nextOffset());
         });
         return next;
+    }
+
+    /** A reconciliation keeps the source topics, whereas another log shares no topic id. */
+    private static boolean isReconciled(
+            Map<TopicPartition, Position> known, Map<TopicPartition, Position> current) {
+        return current.entrySet().stream()
+                .anyMatch(entry -> {
+                    Position stored = known.get(entry.getKey());
+                    return stored != null
+                            && stored.topicId().equals(entry.getValue().topicId())
+                            && stored.generation() < entry.getValue().generation();
+                });
     }
 }

@@ -75,8 +75,8 @@ final class ProjectionLogReader implements AutoCloseable {
                 new ProjectionBatch.RecordFolder(topic -> reader.partitions(topic.name()).size());
     }
 
-    /** Returns offset 0 and the topic id for every projected partition. */
-    Map<TopicPartition, Position> initialPositions() throws InterruptedException {
+    /** Returns offset 0, the topic id and the given generation for every projected partition. */
+    Map<TopicPartition, Position> initialPositions(long generation) throws InterruptedException {
         List<String> topics =
                 ProjectedTopics.ALL.stream().map(ProjectedTopic::topic).map(Topic::name).toList();
         try (Admin admin = Admin.create(kafka.with(Map.of()))) {
@@ -87,7 +87,7 @@ final class ProjectionLogReader implements AutoCloseable {
                         .forEach(partition ->
                                 all.put(
                                         new TopicPartition(topic.name(), partition.partition()),
-                                        new Position(topic.topicId().toString(), 0)));
+                                        new Position(topic.topicId().toString(), generation, 0)));
             }
             return all;
         } catch (ExecutionException e) {

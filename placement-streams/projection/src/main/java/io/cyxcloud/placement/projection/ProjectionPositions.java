@@ -28,8 +28,9 @@ final class ProjectionPositions {
      * The offset at which a partition resumes.
      *
      * @param topicId the topic's id when it was first read
+     * @param generation the log's generation at that time
      */
-    record Position(String topicId, long nextOffset) {}
+    record Position(String topicId, long generation, long nextOffset) {}
 
     private ProjectionPositions() {}
 
@@ -38,12 +39,12 @@ final class ProjectionPositions {
         try (Statement statement = database.createStatement();
                 ResultSet rows =
                         statement.executeQuery(
-                                "select topic, log_partition, topic_id, next_offset"
+                                "select topic, log_partition, topic_id, generation, next_offset"
                                         + " from projection_positions")) {
             while (rows.next()) {
                 positions.put(
                         new TopicPartition(rows.getString(1), rows.getInt(2)),
-                        new Position(rows.getString(3), rows.getLong(4)));
+                        new Position(rows.getString(3), rows.getLong(4), rows.getLong(5)));
             }
         }
         return positions;
@@ -55,13 +56,14 @@ final class ProjectionPositions {
         try (PreparedStatement statement =
                 database.prepareStatement(
                         "insert into projection_positions"
-                                + " (topic, log_partition, topic_id, next_offset)"
-                                + " values (?, ?, ?, ?)")) {
+                                + " (topic, log_partition, topic_id, generation, next_offset)"
+                                + " values (?, ?, ?, ?, ?)")) {
             for (Map.Entry<TopicPartition, Position> position : positions.entrySet()) {
                 statement.setString(1, position.getKey().topic());
                 statement.setInt(2, position.getKey().partition());
                 statement.setString(3, position.getValue().topicId());
-                statement.setLong(4, position.getValue().nextOffset());
+                statement.setLong(4, position.getValue().generation());
+                statement.setLong(5, position.getValue().nextOffset());
                 statement.addBatch();
             }
             statement.executeBatch();

@@ -3,11 +3,14 @@ package io.cyxcloud.placement.projection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.Baselines;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.api.query.ListedVersion;
 import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.projection.ProjectionPositions.Position;
 import io.cyxcloud.placement.projection.core.ProjectedTopics;
 import io.cyxcloud.placement.projection.core.Table;
 import io.cyxcloud.testkit.Seeds;
@@ -24,6 +27,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -215,6 +219,44 @@ class ProjectedTablesTest {
                     .as("%s, -Dseed=%d", table, seed)
                     .isEqualTo(other.query(rows));
         }
+    }
+
+    @Test
+    void onlyAReconciliationOfTheirOwnLogEmptiesTheTables() throws SQLException {
+        List<ConsumerRecord<byte[], byte[]>> records =
+                new RandomLog(random, 300).interleaved(random);
+        try (TestSchema tables = schema(records)) {
+            tables.fold(records, UnaryOperator.identity());
+            Map<String, List<String>> before = tables.rows();
+            Map<TopicPartition, Position> log = tables.positions();
+
+            log.replaceAll((_, _) -> new Position("id", 0, 0));
+            assertThat(tables.resume(log).values()).allMatch(offset -> offset > 0);
+            log.replaceAll((_, _) -> new Position("of another log", 1, 0));
+            assertThatThrownBy(() -> tables.resume(log)).hasMessageContaining("projection --reset");
+            assertThat(tables.rows()).isEqualTo(before);
+
+            String derived = Topics.OBJECT_EVENTS.name();
+            log.replaceAll((of, _) -> new Position(of.topic().equals(derived) ? "new" : "id", 1, 0));
+            assertThat(tables.resume(log).values()).containsOnly(0L);
+            assertThat(tables.query("select key from objects")).isEmpty();
+            assertThat(tables.positions()).isEqualTo(log);
+
+            tables.fold(records, UnaryOperator.identity());
+            assertThat(tables.resume(log).values()).as("only once").allMatch(offset -> offset > 0);
+        }
+    }
+
+    @Test
+    void theLagOfTablesFromBeforeALossIsAnError() {
+        List<Position> old = List.of(new Position("id", 0, 7));
+        ProjectionLag.requireComparable(old, IntegrityState.INITIAL);
+        IntegrityState diverged = new IntegrityState(0, false, "a lost tail");
+        assertThatThrownBy(() -> ProjectionLag.requireComparable(old, diverged))
+                .hasMessageContaining("cyxcloud recover");
+        IntegrityState recovered = new IntegrityState(1, false, null);
+        assertThatThrownBy(() -> ProjectionLag.requireComparable(old, recovered))
+                .hasMessageContaining("projection --reset");
     }
 
     @Test

@@ -83,15 +83,27 @@ final class TestSchema implements AutoCloseable {
                 records.stream()
                         .map(record -> new TopicPartition(record.topic(), record.partition()))
                         .distinct()
-                        .collect(Collectors.toMap(p -> p, _ -> new Position("id", 0))));
+                        .collect(Collectors.toMap(p -> p, _ -> new Position("id", 0, 0))));
         database.commit();
+    }
+
+    /** Resumes as a starting projection does, and returns its offsets. */
+    Map<TopicPartition, Long> resume(Map<TopicPartition, Position> initialPositions)
+            throws SQLException {
+        return Projection.positions(database, initialPositions);
+    }
+
+    /** Returns the stored positions. */
+    Map<TopicPartition, Position> positions() throws SQLException {
+        Map<TopicPartition, Position> positions = ProjectionPositions.read(database);
+        database.commit();
+        return positions;
     }
 
     /** Returns the records at or after the offsets stored in the database. */
     List<ConsumerRecord<byte[], byte[]>> unprojected(List<ConsumerRecord<byte[], byte[]>> records)
             throws SQLException {
-        Map<TopicPartition, Position> positions = ProjectionPositions.read(database);
-        database.commit();
+        Map<TopicPartition, Position> positions = positions();
         List<ConsumerRecord<byte[], byte[]>> remaining = new ArrayList<>();
         for (ConsumerRecord<byte[], byte[]> record : records) {
             var partition = new TopicPartition(record.topic(), record.partition());
