@@ -8,12 +8,14 @@ import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.process.DirectoryTree;
+import io.cyxcloud.server.roles.LogGuard;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.CommandProcess;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SeparateRoles;
 import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestInstallation;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.nio.file.Path;
 import java.util.List;
@@ -130,16 +132,18 @@ class SeparateRolesIT {
         assertThatThrownBy(() -> cluster.start("dc2-n1"))
                 .hasMessageContainingAll("belongs to log", "cyxcloud recover");
 
-        // The brokers, the state and every disk that runs were replaced.
-        DirectoryTree.delete(cluster.directory().resolve("state"));
-        DirectoryTree.delete(cluster.nodeDirectory("dc1-n1"));
-        cluster.start("dc1-n1");
-        CommandProcess waiting =
-                cluster.startProcess("metadata", "cluster.disksMin=1", "kafka.waitMax=3s");
-        assertThat(waiting.awaitExitCode()).isNotZero();
-        assertThat(waiting.output())
-                .contains("the log is empty", "cyxcloud recover", "--new-cluster");
-        assertThat(Commands.output(2, "status", cluster.option())).doesNotContain("HEALTHY");
+        // Started early, because it first reports after five seconds.
+        try (CommandProcess recover =
+                new CommandProcess(
+                        cluster.directory().resolve("recover.out"),
+                        TestInstallation.SHORT_LIVED,
+                        "recover",
+                        "--yes",
+                        cluster.option())) {
+            assertUndeclaredLogIsNotServed(cluster);
+            recover.await(() -> recover.output().contains(LogGuard.ADVICE));
+            assertThat(recover.output()).doesNotContain("No loss was detected");
+        }
 
         cluster.stop("metadata");
         cluster.replaceLog();
@@ -155,6 +159,19 @@ class SeparateRolesIT {
                     .ignoreExceptions()
                     .until(() -> context.metadata(config).bucket(BUCKET).isPresent());
         }
+    }
+
+    private static void assertUndeclaredLogIsNotServed(SeparateRoles cluster) throws Exception {
+        // The brokers, the state and every disk that runs were replaced.
+        DirectoryTree.delete(cluster.directory().resolve("state"));
+        DirectoryTree.delete(cluster.nodeDirectory("dc1-n1"));
+        cluster.start("dc1-n1");
+        CommandProcess waiting =
+                cluster.startProcess("metadata", "cluster.disksMin=1", "kafka.waitMax=3s");
+        assertThat(waiting.awaitExitCode()).isNotZero();
+        assertThat(waiting.output())
+                .contains("the log is empty", "cyxcloud recover", "--new-cluster");
+        assertThat(Commands.output(2, "status", cluster.option())).doesNotContain("HEALTHY");
     }
 
     private static void assertBrokerKeepsPartitionsOfLostControllerLog(SeparateRoles cluster)
