@@ -141,6 +141,19 @@ final class ProjectionScenario {
                 .until(() -> metrics().contains("\ncyxcloud_projection_lag_records 0.0\n"));
     }
 
+    /** Makes the projection fail for good, and waits until the running server reports that. */
+    void breakTables() throws SQLException {
+        try (Connection database = DriverManager.getConnection(url());
+                Statement statement = database.createStatement()) {
+            statement.execute("drop table projection_positions");
+        }
+        Awaitility.await("the status")
+                .atMost(CATCH_UP_TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(Commands.output(1, "status", cluster.option()))
+                                .contains("projection: ", "until this server restarts"));
+    }
+
     private String metrics() throws IOException {
         URI address = URI.create("http://" + cluster.metricsAddress() + "/metrics");
         try (InputStream in = address.toURL().openStream()) {

@@ -108,6 +108,8 @@ class StateLossIT {
             written.put("afterwards", 70_000);
             new ProjectionScenario(cluster).awaitObjects("state", written);
             new ProjectionScenario(cluster).awaitNoLag();
+            new ProjectionScenario(cluster).breakTables();
+            objects.put("without the projection", 70_000);
         }
     }
 

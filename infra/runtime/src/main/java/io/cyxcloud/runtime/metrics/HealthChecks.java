@@ -1,5 +1,8 @@
 package io.cyxcloud.runtime.metrics;
 
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.List;
+import java.util.Set;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +53,7 @@ public final class HealthChecks {
     }
 
     private final ConcurrentMap<String, Check> checks = new ConcurrentHashMap<>();
+    private final Set<String> warnings = new ConcurrentSkipListSet<>();
     private volatile @Nullable String failure;
 
     /**
@@ -97,6 +101,16 @@ public final class HealthChecks {
     /** Marks the process as failed in a way that only a restart can fix. */
     public void fail(String reason) {
         failure = reason;
+    }
+
+    /** Records a lasting fault that leaves the process alive and ready. */
+    public void warn(String fault) {
+        warnings.add(fault);
+    }
+
+    /** Returns the faults that were passed to {@link #warn}, sorted. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     /** Returns whether the process can continue without a restart. */

@@ -86,6 +86,7 @@ public final class Machine implements AutoCloseable {
     private volatile boolean isStarted;
     private int disklessRounds;
     private volatile Supplier<List<String>> linkProblems = List::of;
+    private volatile Supplier<List<String>> warnings = List::of;
 
     /**
      * Validates and locks the disks, founds or joins a cluster if they are new, and formats them.
@@ -169,6 +170,7 @@ public final class Machine implements AutoCloseable {
         var _ = parts.<AutoCloseable>add(this::stopRoles);
         ProcessMonitor monitor =
                 logUsers.add(ProcessMonitor.serve(shared.metrics(), "server", METRICS_PORT));
+        warnings = monitor.healthChecks()::warnings;
         stopOnNewLog();
         monitor.healthChecks().expect(RoleKind.GATEWAY.command());
         announce();
@@ -317,6 +319,7 @@ public final class Machine implements AutoCloseable {
             replicas.pending().filter(one -> !findings.contains(one)).ifPresent(findings::add);
         }
         findings.addAll(linkProblems.get());
+        findings.addAll(warnings.get());
         return findings;
     }
 

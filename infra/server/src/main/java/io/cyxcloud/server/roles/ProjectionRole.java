@@ -23,10 +23,19 @@ public final class ProjectionRole {
                         Projection.start(
                                 projectionConfig(config.projection()),
                                 context.history(),
-                                context::roleFailed));
+                                reason -> fail(context, reason)));
         ProjectionMeters.watch(parts.add(context.meters()), projection::lagRecords);
         parts.add(context.healthChecks().register(RoleKind.PROJECTION.command(), Optional::empty));
         return parts;
+    }
+
+    /** A server goes on without it: S3 needs no tables, and a reset needs the server's brokers. */
+    private static void fail(ProcessContext context, String reason) {
+        if (context.hasManyRoles()) {
+            context.healthChecks().warn(reason + " (it has stopped until this server restarts)");
+        } else {
+            context.roleFailed(reason);
+        }
     }
 
     /** Validates the {@code projection} configuration section and reads its password file. */
