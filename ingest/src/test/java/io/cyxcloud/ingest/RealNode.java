@@ -11,7 +11,6 @@ import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.protocol.NetThreads;
-import io.cyxcloud.shardstore.protocol.NodeReport;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
@@ -98,11 +97,6 @@ final class RealNode implements ShardHandler, AutoCloseable {
 
     @Override
     public CompletableFuture<ShardStat> verify(PeerIdentity from, ShardId id) {
-        return CompletableFuture.failedFuture(unsupported());
-    }
-
-    @Override
-    public CompletableFuture<NodeReport> health(int requestsInFlight) {
         return CompletableFuture.failedFuture(unsupported());
     }
 

@@ -2,7 +2,6 @@ package io.cyxcloud.perf.transport;
 
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ShardId;
-import io.cyxcloud.shardstore.protocol.NodeReport;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.ShardHandler;
 import io.cyxcloud.shardstore.protocol.ShardPage;
@@ -57,11 +56,5 @@ final class DisklessShards implements ShardHandler {
     @Override
     public CompletableFuture<ShardStat> verify(PeerIdentity from, ShardId id) {
         return stat(from, id);
-    }
-
-    @Override
-    public CompletableFuture<NodeReport> health(int requestsInFlight) {
-        return CompletableFuture.completedFuture(
-                new NodeReport(NodeReport.Level.HEALTHY, "", requestsInFlight, 0, 0));
     }
 }

@@ -111,8 +111,7 @@ final class ClientLink {
                     Frame.StatOk _,
                     Frame.Pong _,
                     Frame.DeleteOk _,
-                    Frame.ListPage _,
-                    Frame.HealthOk _ ->
+                    Frame.ListPage _ ->
                     onResponse(frame);
             case Frame.RequestStart _, Frame.Cancel _, Frame.Trace _ ->
                     abort(

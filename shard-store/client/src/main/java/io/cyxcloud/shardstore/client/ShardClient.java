@@ -10,7 +10,6 @@ import io.cyxcloud.shardstore.protocol.Frame;
 import io.cyxcloud.shardstore.protocol.LocalNode;
 import io.cyxcloud.shardstore.protocol.LocalNodes;
 import io.cyxcloud.shardstore.protocol.NetThreads;
-import io.cyxcloud.shardstore.protocol.NodeReport;
 import io.cyxcloud.shardstore.protocol.PeerCredentials;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.ShardException;
@@ -224,15 +223,6 @@ public final class ShardClient implements AutoCloseable {
                         request -> new Frame.Verify(request, id),
                         Frame.StatOk.class,
                         Frame.StatOk::stat));
-    }
-
-    /** Returns the node's own health report. */
-    public CompletableFuture<NodeReport> health(NodeId node, NodeEndpoint endpoint) {
-        return submit(
-                node,
-                endpoint,
-                new UnaryRequest<>(
-                        Frame.Health::new, Frame.HealthOk.class, Frame.HealthOk::health));
     }
 
     private <T> CompletableFuture<T> submit(

@@ -180,11 +180,6 @@ public sealed interface Frame {
     /** Requests verification of a shard on disk. The response is the same as for STAT. */
     record Verify(long requestId, ShardId id) implements RequestStart {}
 
-    /** Requests the node's health. */
-    record Health(long requestId) implements RequestStart {}
-
-    record HealthOk(long requestId, NodeReport health) implements Frame {}
-
     /** Carries the trace context of the following request with the same id. */
     record Trace(long requestId, TraceContext context) implements Frame {}
 

@@ -39,9 +39,8 @@ import java.util.UUID;
  * DELETE, VERIFY  SHARD (24)
  * LIST       after SHARD (24) | up to SHARD (24) | count max (4); all ones means unbounded
  * LIST_PAGE  more (1) | reserved (3) | count (4) | count times SHARD (24), length (4), BLAKE3 (32)
- * HEALTH_OK  level (1) | reserved (3) | in flight (4) | capacity (8) | used (8) | reason, UTF-8
  * TRACE      W3C traceparent, ASCII; precedes the request's first frame
- * PUT_OK, DELETE_OK, PING, PONG, HEALTH, CANCEL: empty
+ * PUT_OK, DELETE_OK, PING, PONG, CANCEL: empty
  * </pre>
  */
 final class FrameFormat {
@@ -175,13 +174,6 @@ final class FrameFormat {
                 InventoryFormat.writePage(out, list.page());
             }
             case Frame.Verify verify -> writeShardRequest(out, FrameType.VERIFY, id, verify.id());
-            case Frame.Health _ -> writeHeader(out, FrameType.HEALTH, id, 0);
-            case Frame.HealthOk ok -> {
-                byte[] reason = truncated(ok.health().reason());
-                writeHeader(out, FrameType.HEALTH_OK, id, 24 + reason.length);
-                InventoryFormat.writeHealth(out, ok.health());
-                out.writeBytes(reason);
-            }
             case Frame.Trace trace -> {
                 writeHeader(out, FrameType.TRACE, id, FrameType.TRACE.bodyBytesMax);
                 out.writeCharSequence(trace.context().text(), StandardCharsets.US_ASCII);
@@ -252,8 +244,6 @@ final class FrameFormat {
             }
             case LIST_PAGE -> new Frame.ListPage(id, InventoryFormat.readPage(in, bodyBytes));
             case VERIFY -> new Frame.Verify(id, readShard(in));
-            case HEALTH -> new Frame.Health(id);
-            case HEALTH_OK -> new Frame.HealthOk(id, InventoryFormat.readHealth(in, bodyBytes));
             case TRACE -> {
                 String text = in.readCharSequence(bodyBytes, StandardCharsets.US_ASCII).toString();
                 TraceContext context = TraceContext.parse(text);

@@ -22,8 +22,6 @@ enum FrameType {
     LIST(15, 52, 52),
     LIST_PAGE(16, 8, 8 + FrameFormat.ENTRY_SIZE_BYTES * ShardLimits.PAGE_SHARDS_MAX),
     VERIFY(17, 24, 24),
-    HEALTH(18, 0, 0),
-    HEALTH_OK(19, 24, 24 + FrameFormat.MESSAGE_SIZE_BYTES_MAX),
     TRACE(20, TraceContext.TEXT_CHARS, TraceContext.TEXT_CHARS),
     WRITE(21, 48, 44 + FrameFormat.CRCS_SIZE_BYTES_MAX),
     FINISH(22, 44, 44),

@@ -2,15 +2,11 @@ package io.cyxcloud.shardstore.protocol;
 
 import io.cyxcloud.events.value.ShardId;
 import io.netty.buffer.ByteBuf;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Encodes and decodes the bodies of list and health frames. {@link FrameFormat} documents the
- * layouts.
- */
+/** Encodes and decodes the bodies of list frames. {@link FrameFormat} documents the layouts. */
 final class InventoryFormat {
     private static final int SHARD_SIZE_BYTES = 24;
 
@@ -69,21 +65,5 @@ final class InventoryFormat {
             shards.add(new ShardPage.Entry(shard, new ShardStat(size, FrameFormat.readHash(in))));
         }
         return new ShardPage(shards, more == 1);
-    }
-
-    /** Writes every field except the reason, which the caller appends. */
-    static void writeHealth(ByteBuf out, NodeReport health) {
-        out.writeByte(health.level().code()).writeZero(3).writeInt(health.requestsInFlight());
-        out.writeLong(health.capacityBytes()).writeLong(health.usedBytes());
-    }
-
-    static NodeReport readHealth(ByteBuf in, int bodyBytes) {
-        NodeReport.Level level = NodeReport.Level.ofCode(in.readUnsignedByte());
-        in.skipBytes(3);
-        int inFlight = in.readInt();
-        long capacityBytes = in.readLong();
-        long usedBytes = in.readLong();
-        String reason = in.readCharSequence(bodyBytes - 24, StandardCharsets.UTF_8).toString();
-        return new NodeReport(level, reason, inFlight, capacityBytes, usedBytes);
     }
 }

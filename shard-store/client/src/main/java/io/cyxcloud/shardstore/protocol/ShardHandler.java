@@ -53,11 +53,4 @@ public interface ShardHandler {
      * and NOT_FOUND if the shard is absent.
      */
     CompletableFuture<ShardStat> verify(PeerIdentity from, ShardId id);
-
-    /**
-     * Returns the node's health.
-     *
-     * @param requestsInFlight the server's in-flight request count, to include in the report
-     */
-    CompletableFuture<NodeReport> health(int requestsInFlight);
 }

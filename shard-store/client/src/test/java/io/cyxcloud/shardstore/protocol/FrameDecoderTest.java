@@ -58,9 +58,6 @@ class FrameDecoderTest {
                                     List.of(new ShardPage.Entry(SHARD, new ShardStat(5, HASH))),
                                     true)),
                     new Frame.Verify(10, SHARD),
-                    new Frame.Health(11),
-                    new Frame.HealthOk(
-                            11, new NodeReport(NodeReport.Level.DEGRADED, "voll", 3, 1L << 40, 1)),
                     new Frame.Trace(
                             12,
                             new TraceContext("0123456789abcdef".repeat(2), "fedcba9876543210")));

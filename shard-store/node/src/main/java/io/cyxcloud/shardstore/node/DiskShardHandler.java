@@ -8,10 +8,8 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.engine.api.DiskThreads;
-import io.cyxcloud.shardstore.engine.api.EngineHealth;
 import io.cyxcloud.shardstore.engine.api.LatencyWindow;
 import io.cyxcloud.shardstore.engine.write.RejectedPut;
-import io.cyxcloud.shardstore.protocol.NodeReport;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.shardstore.protocol.ShardException;
@@ -213,24 +211,6 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
                         throw e;
                     }
                 });
-    }
-
-    @Override
-    public CompletableFuture<NodeReport> health(int requestsInFlight) {
-        return onReader(() ->
-                switch (disks.health()) {
-                    case EngineHealth.Healthy() ->
-                            health(NodeReport.Level.HEALTHY, "", requestsInFlight);
-                    case EngineHealth.Degraded(String reason) ->
-                            health(NodeReport.Level.DEGRADED, reason, requestsInFlight);
-                    case EngineHealth.Failed(String reason) ->
-                            health(NodeReport.Level.FAILED, reason, requestsInFlight);
-                });
-    }
-
-    private NodeReport health(NodeReport.Level level, String reason, int requestsInFlight) {
-        return new NodeReport(
-                level, reason, requestsInFlight, disks.capacityBytes(), disks.usedBytes());
     }
 
     private void report(PeerIdentity from, ShardId id, ShardException failure) {

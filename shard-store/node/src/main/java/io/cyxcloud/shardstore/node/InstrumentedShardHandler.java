@@ -3,7 +3,6 @@ package io.cyxcloud.shardstore.node;
 import io.cyxcloud.events.trace.TraceContext;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ShardId;
-import io.cyxcloud.shardstore.protocol.NodeReport;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardHandler;
@@ -97,11 +96,6 @@ record InstrumentedShardHandler(ShardHandler shards, OperationListener listener)
                 System.nanoTime(),
                 shards.verify(from, id),
                 ShardStat::sizeBytes);
-    }
-
-    @Override
-    public CompletableFuture<NodeReport> health(int requestsInFlight) {
-        return shards.health(requestsInFlight);
     }
 
     private <T> CompletableFuture<T> observe(

@@ -96,7 +96,7 @@ final class PeerSession {
             case Frame.Delete _ -> role.mayDelete() ? null : "delete shards";
             case Frame.Verify _ -> role.mayInspect() ? null : "verify shards";
             case Frame.ListShards _ -> role.mayInspect() ? null : "list shards";
-            case Frame.Ping _, Frame.Health _, Frame.Abort _ -> null;
+            case Frame.Ping _, Frame.Abort _ -> null;
         };
     }
 
@@ -146,9 +146,6 @@ final class PeerSession {
                 case Frame.Delete delete -> handler.delete(peer, delete.id());
                 case Frame.Verify verify -> handler.verify(peer, verify.id());
                 case Frame.ListShards list -> handler.list(peer, list.range(), list.countMax());
-                // The count excludes this request.
-                case Frame.Health _ ->
-                        handler.health(scope.admission().nodeBudget().requestCount() - 1);
                 case Frame.Ping _ -> CompletableFuture.completedFuture(null);
             };
         } catch (RuntimeException e) {

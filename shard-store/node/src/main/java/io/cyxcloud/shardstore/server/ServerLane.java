@@ -109,8 +109,7 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
                     Frame.StatOk _,
                     Frame.Pong _,
                     Frame.DeleteOk _,
-                    Frame.ListPage _,
-                    Frame.HealthOk _ ->
+                    Frame.ListPage _ ->
                     connection.close(
                             ShardFailure.PROTOCOL, "unexpected response frame from a client");
         }

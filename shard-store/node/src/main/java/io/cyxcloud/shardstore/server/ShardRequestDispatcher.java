@@ -2,7 +2,6 @@ package io.cyxcloud.shardstore.server;
 
 import io.cyxcloud.events.trace.TraceContext;
 import io.cyxcloud.shardstore.protocol.Frame;
-import io.cyxcloud.shardstore.protocol.NodeReport;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardLimits;
@@ -139,7 +138,6 @@ final class ShardRequestDispatcher {
         return switch (result) {
             case ShardStat stat -> new Frame.StatOk(request.id, stat);
             case ShardPage page -> new Frame.ListPage(request.id, page);
-            case NodeReport report -> new Frame.HealthOk(request.id, report);
             case null, default ->
                     switch (request.start) {
                         case Frame.Ping _ -> new Frame.Pong(request.id);

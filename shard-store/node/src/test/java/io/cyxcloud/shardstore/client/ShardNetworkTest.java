@@ -12,7 +12,6 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.protocol.NetThreads;
-import io.cyxcloud.shardstore.protocol.NodeReport;
 import io.cyxcloud.shardstore.protocol.PeerRejection;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
@@ -420,7 +419,7 @@ class ShardNetworkTest {
     }
 
     @Test
-    void inventoryDeleteVerifyAndHealth() throws Exception {
+    void inventoryDeleteAndVerify() throws Exception {
         var _ = server(LIMITS);
         ShardClient gateway = client(gatewayTls);
         for (int i = 0; i < 5; i++) {
@@ -443,8 +442,6 @@ class ShardNetworkTest {
         repair.delete(NODE, endpoint, shard(3)).get(10, TimeUnit.SECONDS);
         repair.delete(NODE, endpoint, shard(3)).get(10, TimeUnit.SECONDS);
         assertFails(repair.stat(NODE, endpoint, shard(3)), ShardFailure.NOT_FOUND);
-        assertThat(gateway.health(NODE, endpoint).get(10, TimeUnit.SECONDS))
-                .isEqualTo(new NodeReport(NodeReport.Level.DEGRADED, "tired", 0, 100, 60));
     }
 
     @Test

@@ -19,7 +19,6 @@ import io.cyxcloud.shardstore.client.TransportConfig;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.protocol.LocalNodes;
 import io.cyxcloud.shardstore.protocol.NetThreads;
-import io.cyxcloud.shardstore.protocol.NodeReport;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardPage;
@@ -155,9 +154,6 @@ final class StorageNodeNetworkTest {
                     .isInstanceOfSatisfying(
                             ShardException.class,
                             e -> assertThat(e.failure()).isEqualTo(ShardFailure.NOT_FOUND));
-            NodeReport health = repair.health(ID, at).get(20, TimeUnit.SECONDS);
-            assertThat(health.capacityBytes()).isEqualTo(node.disks().capacityBytes());
-            assertThat(health.usedBytes()).isPositive();
         }
     }
 

@@ -3,7 +3,6 @@ package io.cyxcloud.shardstore.server;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.hash.Blake3;
-import io.cyxcloud.shardstore.protocol.NodeReport;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
@@ -127,12 +126,6 @@ public final class InMemoryShardHandler implements ShardHandler {
             }
             return new ShardStat(shard.length, Blake3.hash(shard));
         });
-    }
-
-    @Override
-    public CompletableFuture<NodeReport> health(int requestsInFlight) {
-        return async(() ->
-                new NodeReport(NodeReport.Level.DEGRADED, "tired", requestsInFlight, 100, 60));
     }
 
     private byte[] find(ShardId id) {
