@@ -13,12 +13,10 @@ import java.lang.invoke.MethodHandle;
  */
 final class IsalKernel implements Kernel {
     private final MethodHandle encodeData;
-    private final MethodHandle encodeDataUpdate;
     private final MemorySegment tables;
 
-    IsalKernel(MethodHandle encodeData, MethodHandle encodeDataUpdate, MemorySegment tables) {
+    IsalKernel(MethodHandle encodeData, MemorySegment tables) {
         this.encodeData = encodeData;
-        this.encodeDataUpdate = encodeDataUpdate;
         this.tables = tables;
     }
 
@@ -32,22 +30,14 @@ final class IsalKernel implements Kernel {
     }
 
     @Override
-    public void multiply(long[] inputs, long[] outputs, long bytes, boolean accumulate) {
+    public void multiply(long[] inputs, long[] outputs, long bytes) {
         int length = Math.toIntExact(bytes);
         int columns = inputs.length;
         int rows = outputs.length;
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment coding = arena.allocateFrom(ValueLayout.JAVA_LONG, outputs);
-            if (accumulate) {
-                for (int column = 0; column < columns; column++) {
-                    MemorySegment input = MemorySegment.ofAddress(inputs[column]);
-                    encodeDataUpdate.invokeExact(
-                            length, columns, rows, column, tables, input, coding);
-                }
-            } else {
-                MemorySegment data = arena.allocateFrom(ValueLayout.JAVA_LONG, inputs);
-                encodeData.invokeExact(length, columns, rows, tables, data, coding);
-            }
+            MemorySegment data = arena.allocateFrom(ValueLayout.JAVA_LONG, inputs);
+            encodeData.invokeExact(length, columns, rows, tables, data, coding);
         } catch (Throwable e) {
             throw IsalLibrary.callFailure(e);
         }

@@ -24,8 +24,6 @@ import java.util.Optional;
  * void ec_init_tables(int k, int rows, unsigned char *a, unsigned char *gftbls);
  * void ec_encode_data(int len, int k, int rows, unsigned char *gftbls, unsigned char **data,
  *         unsigned char **coding);
- * void ec_encode_data_update(int len, int k, int rows, int vec_i, unsigned char *gftbls,
- *         unsigned char *data, unsigned char **coding);
  * </pre>
  */
 final class IsalLibrary {
@@ -36,7 +34,6 @@ final class IsalLibrary {
 
     private final MethodHandle initTables;
     private final MethodHandle encodeData;
-    private final MethodHandle encodeDataUpdate;
 
     @SuppressWarnings("restricted") // only reached when native access is enabled
     private IsalLibrary(SymbolLookup symbols) {
@@ -50,11 +47,6 @@ final class IsalLibrary {
                         symbols.findOrThrow("ec_encode_data"),
                         FunctionDescriptor.ofVoid(
                                 JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS, ADDRESS));
-        this.encodeDataUpdate =
-                linker.downcallHandle(
-                        symbols.findOrThrow("ec_encode_data_update"),
-                        FunctionDescriptor.ofVoid(
-                                JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS, ADDRESS));
     }
 
     /** Returns the ISA-L coder, or empty if the library is not installed. */
@@ -91,7 +83,7 @@ final class IsalLibrary {
         } catch (Throwable e) {
             throw callFailure(e);
         }
-        return new IsalKernel(encodeData, encodeDataUpdate, tables);
+        return new IsalKernel(encodeData, tables);
     }
 
     /**

@@ -57,9 +57,9 @@ public final class Coder {
                 coefficients -> {
                     Multiplication scalar = scalar().prepare(coefficients);
                     Multiplication vector = of(name, kernels).prepare(coefficients);
-                    return (inputs, outputs, offset, length, accumulate) ->
+                    return (inputs, outputs, offset, length) ->
                             (Jit.defersVectors() ? scalar : vector)
-                                    .run(inputs, outputs, offset, length, accumulate);
+                                    .run(inputs, outputs, offset, length);
                 });
     }
 

@@ -82,7 +82,7 @@ final class Decoder {
         long size = Shards.requireSameSize(inputs[0].byteSize(), inputs, outputs);
         Multiplication decoding =
                 cache.get(new Pattern(sources, requestedSet), _ -> decoding(sources, requested));
-        decoding.run(inputs, outputs, 0, size, false);
+        decoding.run(inputs, outputs, 0, size);
     }
 
     /** Returns the fewest available shards from which all wanted shards can be computed. */

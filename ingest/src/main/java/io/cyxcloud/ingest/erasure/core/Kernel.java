@@ -21,7 +21,6 @@ public interface Kernel {
      * @param outputs the address of each output, writable for {@code bytes} and not overlapping the
      *     inputs
      * @param bytes a multiple of {@link #stepBytes()}
-     * @param accumulate whether to add to the outputs instead of overwriting them
      */
-    void multiply(long[] inputs, long[] outputs, long bytes, boolean accumulate);
+    void multiply(long[] inputs, long[] outputs, long bytes);
 }

@@ -113,7 +113,7 @@ public final class LocalReconstruction implements ErasureCode {
         Shards.requireCount("data", data, dataShards());
         Shards.requireCount("parity", parity, parityShards());
         long size = Shards.requireSameSize(data[0].byteSize(), data, parity);
-        parityRows.run(data, parity, 0, size, false);
+        parityRows.run(data, parity, 0, size);
     }
 
     @Override

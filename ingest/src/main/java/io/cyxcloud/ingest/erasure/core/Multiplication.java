@@ -18,12 +18,6 @@ interface Multiplication {
      * Multiplies {@code length} bytes of every segment, starting at {@code offset}.
      *
      * @param outputs must not overlap the inputs
-     * @param accumulate whether to add to the outputs instead of overwriting them
      */
-    void run(
-            MemorySegment[] inputs,
-            MemorySegment[] outputs,
-            long offset,
-            long length,
-            boolean accumulate);
+    void run(MemorySegment[] inputs, MemorySegment[] outputs, long offset, long length);
 }

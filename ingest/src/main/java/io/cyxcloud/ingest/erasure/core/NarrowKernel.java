@@ -64,15 +64,15 @@ final class NarrowKernel implements Kernel {
     }
 
     @Override
-    public void multiply(long[] inputs, long[] outputs, long bytes, boolean accumulate) {
+    public void multiply(long[] inputs, long[] outputs, long bytes) {
         try {
-            multiplyRows(inputs, outputs, bytes, accumulate);
+            multiplyRows(inputs, outputs, bytes);
         } finally {
             Reference.reachabilityFence(this);
         }
     }
 
-    private void multiplyRows(long[] inputs, long[] outputs, long bytes, boolean accumulate) {
+    private void multiplyRows(long[] inputs, long[] outputs, long bytes) {
         int last = outputs.length - 1;
         for (int row = 0; row <= last; row += ROWS) {
             multiplyFourRows(
@@ -82,8 +82,7 @@ final class NarrowKernel implements Kernel {
                     outputs[Math.min(row + 1, last)],
                     outputs[Math.min(row + 2, last)],
                     outputs[Math.min(row + 3, last)],
-                    bytes,
-                    accumulate);
+                    bytes);
         }
     }
 
@@ -94,25 +93,12 @@ final class NarrowKernel implements Kernel {
             long output1,
             long output2,
             long output3,
-            long bytes,
-            boolean accumulate) {
+            long bytes) {
         for (long at = 0; at < bytes; at += STEP_BYTES) {
-            ByteVector sum0 =
-                    accumulate
-                            ? ByteVector.fromMemorySegment(S, Memory.ALL, output0 + at, ORDER)
-                            : ByteVector.zero(S);
-            ByteVector sum1 =
-                    accumulate
-                            ? ByteVector.fromMemorySegment(S, Memory.ALL, output1 + at, ORDER)
-                            : ByteVector.zero(S);
-            ByteVector sum2 =
-                    accumulate
-                            ? ByteVector.fromMemorySegment(S, Memory.ALL, output2 + at, ORDER)
-                            : ByteVector.zero(S);
-            ByteVector sum3 =
-                    accumulate
-                            ? ByteVector.fromMemorySegment(S, Memory.ALL, output3 + at, ORDER)
-                            : ByteVector.zero(S);
+            ByteVector sum0 = ByteVector.zero(S);
+            ByteVector sum1 = ByteVector.zero(S);
+            ByteVector sum2 = ByteVector.zero(S);
+            ByteVector sum3 = ByteVector.zero(S);
             long t = tables;
             for (long input : inputs) {
                 ByteVector x = ByteVector.fromMemorySegment(S, Memory.ALL, input + at, ORDER);

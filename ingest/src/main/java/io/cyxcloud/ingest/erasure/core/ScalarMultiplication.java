@@ -20,19 +20,12 @@ final class ScalarMultiplication implements Multiplication {
     }
 
     @Override
-    public void run(
-            MemorySegment[] inputs,
-            MemorySegment[] outputs,
-            long offset,
-            long length,
-            boolean accumulate) {
+    public void run(MemorySegment[] inputs, MemorySegment[] outputs, long offset, long length) {
         long end = offset + length;
         for (long from = offset; from < end; from += SLICE_BYTES_MAX) {
             long slice = Math.min(SLICE_BYTES_MAX, end - from);
             for (int row = 0; row < coefficients.rowCount(); row++) {
-                if (!accumulate) {
-                    outputs[row].asSlice(from, slice).fill((byte) 0);
-                }
+                outputs[row].asSlice(from, slice).fill((byte) 0);
                 for (int column = 0; column < coefficients.columnCount(); column++) {
                     byte[] table = PRODUCTS[coefficients.at(row, column)];
                     addProduct(table, inputs[column], outputs[row], from, slice);

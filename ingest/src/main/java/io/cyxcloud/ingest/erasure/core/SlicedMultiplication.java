@@ -35,21 +35,15 @@ final class SlicedMultiplication implements Multiplication {
     }
 
     @Override
-    public void run(
-            MemorySegment[] inputs,
-            MemorySegment[] outputs,
-            long offset,
-            long length,
-            boolean accumulate) {
+    public void run(MemorySegment[] inputs, MemorySegment[] outputs, long offset, long length) {
         try {
             int step = kernel.stepBytes();
             long alignedBytes = length - length % step;
-            runAligned(inputs, outputs, offset, alignedBytes, accumulate);
-            if (alignedBytes > 0 && alignedBytes < length && !accumulate) {
-                runAligned(inputs, outputs, offset + length - step, step, false);
+            runAligned(inputs, outputs, offset, alignedBytes);
+            if (alignedBytes > 0 && alignedBytes < length) {
+                runAligned(inputs, outputs, offset + length - step, step);
             } else {
-                scalar.run(
-                        inputs, outputs, offset + alignedBytes, length - alignedBytes, accumulate);
+                scalar.run(inputs, outputs, offset + alignedBytes, length - alignedBytes);
             }
         } finally {
             Reference.reachabilityFence(inputs);
@@ -58,27 +52,19 @@ final class SlicedMultiplication implements Multiplication {
     }
 
     private void runAligned(
-            MemorySegment[] inputs,
-            MemorySegment[] outputs,
-            long offset,
-            long length,
-            boolean accumulate) {
+            MemorySegment[] inputs, MemorySegment[] outputs, long offset, long length) {
         if (length == 0) {
             return;
         }
         if (areNative(inputs) && areNative(outputs)) {
-            runInPlace(inputs, outputs, offset, length, accumulate);
+            runInPlace(inputs, outputs, offset, length);
         } else {
-            runStaged(inputs, outputs, offset, length, accumulate);
+            runStaged(inputs, outputs, offset, length);
         }
     }
 
     private void runInPlace(
-            MemorySegment[] inputs,
-            MemorySegment[] outputs,
-            long offset,
-            long length,
-            boolean accumulate) {
+            MemorySegment[] inputs, MemorySegment[] outputs, long offset, long length) {
         long[] from = new long[inputs.length];
         long[] to = new long[outputs.length];
         for (long done = 0; done < length; done += sliceBytes) {
@@ -89,16 +75,12 @@ final class SlicedMultiplication implements Multiplication {
             for (int i = 0; i < to.length; i++) {
                 to[i] = address(outputs[i], offset + done, slice);
             }
-            kernel.multiply(from, to, slice, accumulate);
+            kernel.multiply(from, to, slice);
         }
     }
 
     private void runStaged(
-            MemorySegment[] inputs,
-            MemorySegment[] outputs,
-            long offset,
-            long length,
-            boolean accumulate) {
+            MemorySegment[] inputs, MemorySegment[] outputs, long offset, long length) {
         long sliceMax = Math.min(Math.min(sliceBytes, STAGED_BYTES_MAX), length);
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment[] stagedInputs = staged(arena, inputs.length, sliceMax);
@@ -111,10 +93,7 @@ final class SlicedMultiplication implements Multiplication {
                 for (int i = 0; i < from.length; i++) {
                     MemorySegment.copy(inputs[i], at, stagedInputs[i], 0, slice);
                 }
-                for (int i = 0; accumulate && i < to.length; i++) {
-                    MemorySegment.copy(outputs[i], at, stagedOutputs[i], 0, slice);
-                }
-                kernel.multiply(from, to, slice, accumulate);
+                kernel.multiply(from, to, slice);
                 for (int i = 0; i < to.length; i++) {
                     MemorySegment.copy(stagedOutputs[i], 0, outputs[i], at, slice);
                 }

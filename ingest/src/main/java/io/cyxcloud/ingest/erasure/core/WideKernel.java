@@ -6,7 +6,6 @@ import static io.cyxcloud.ingest.erasure.core.WideTables.SINGLE_BYTES;
 import static jdk.incubator.vector.VectorOperators.LSHR;
 import static jdk.incubator.vector.VectorOperators.XOR;
 
-import java.lang.foreign.Arena;
 import java.lang.ref.Reference;
 import java.nio.ByteOrder;
 import jdk.incubator.vector.ByteVector;
@@ -25,13 +24,12 @@ import jdk.incubator.vector.VectorSpecies;
  * would exceed the compiler's node limit for inlining, and every vector that crosses a call is
  * boxed. The loops must not grow either: the first-tier compiler would bail out ("out of virtual
  * registers"), and a process that starts under load may then never fully compile them and run 300
- * times slower. For that reason, accumulating into outputs is a separate pass.
+ * times slower.
  */
 final class WideKernel implements Kernel {
     private static final VectorSpecies<Byte> S = ByteVector.SPECIES_512;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final int STEP_BYTES = 128;
-    private static final int ADDED_BYTES_MAX = 4 << 10;
 
     private final WideTables tables;
 
@@ -49,70 +47,11 @@ final class WideKernel implements Kernel {
     }
 
     @Override
-    public void multiply(long[] inputs, long[] outputs, long bytes, boolean accumulate) {
+    public void multiply(long[] inputs, long[] outputs, long bytes) {
         try {
-            if (accumulate && inputs.length == 1) {
-                for (int row = 0; row < outputs.length; row++) {
-                    addOne(inputs[0], tables.address(row), outputs[row], bytes);
-                }
-            } else if (accumulate) {
-                addRows(inputs, outputs, bytes);
-            } else {
-                multiplyRows(inputs, outputs, bytes);
-            }
+            multiplyRows(inputs, outputs, bytes);
         } finally {
             Reference.reachabilityFence(tables);
-        }
-    }
-
-    /**
-     * Accumulates a single input into one output, as in a parity update. The input is read from the
-     * L2 cache.
-     */
-    private static void addOne(long input, long table, long output, long bytes) {
-        ByteVector low = ByteVector.fromMemorySegment(S, Memory.ALL, table, ORDER);
-        ByteVector high = ByteVector.fromMemorySegment(S, Memory.ALL, table + 64, ORDER);
-        for (long at = 0; at < bytes; at += S.vectorByteSize()) {
-            ByteVector x = ByteVector.fromMemorySegment(S, Memory.ALL, input + at, ORDER);
-            ByteVector h =
-                    x.reinterpretAsInts().lanewise(LSHR, 6).reinterpretAsBytes().and((byte) 0x03);
-            ByteVector.fromMemorySegment(S, Memory.ALL, output + at, ORDER)
-                    .lanewise(XOR, x.selectFrom(low))
-                    .lanewise(XOR, h.selectFrom(high))
-                    .intoMemorySegment(Memory.ALL, output + at, ORDER);
-        }
-    }
-
-    /**
-     * Computes the products piecewise in scratch memory that fits in the L1 cache, and adds them to
-     * the outputs.
-     */
-    private void addRows(long[] inputs, long[] outputs, long bytes) {
-        long pieceMax = Math.min(bytes, ADDED_BYTES_MAX);
-        long[] from = new long[inputs.length];
-        long[] products = new long[outputs.length];
-        try (Arena arena = Arena.ofConfined()) {
-            for (int i = 0; i < products.length; i++) {
-                products[i] = arena.allocate(pieceMax, S.vectorByteSize()).address();
-            }
-            for (long done = 0; done < bytes; done += pieceMax) {
-                long piece = Math.min(pieceMax, bytes - done);
-                for (int i = 0; i < from.length; i++) {
-                    from[i] = inputs[i] + done;
-                }
-                multiplyRows(from, products, piece);
-                for (int i = 0; i < products.length; i++) {
-                    add(products[i], outputs[i] + done, piece);
-                }
-            }
-        }
-    }
-
-    private static void add(long product, long output, long bytes) {
-        for (long at = 0; at < bytes; at += S.vectorByteSize()) {
-            ByteVector.fromMemorySegment(S, Memory.ALL, product + at, ORDER)
-                    .lanewise(XOR, ByteVector.fromMemorySegment(S, Memory.ALL, output + at, ORDER))
-                    .intoMemorySegment(Memory.ALL, output + at, ORDER);
         }
     }
 

@@ -31,16 +31,14 @@ class CoderTest {
 
     private void compare(Coder coder) {
         for (int length : LENGTHS) {
-            for (boolean accumulate : new boolean[] {false, true}) {
-                compare(coder, 1 + random.nextInt(12), 1 + random.nextInt(7), length, accumulate);
-            }
+            compare(coder, 1 + random.nextInt(12), 1 + random.nextInt(7), length);
         }
-        compare(coder, 100, 30, 3000, false);
-        compare(coder, 10, 4, 1 + random.nextInt(2 << 20), false);
-        compare(coder, 3, 3, 1 + random.nextInt(200_000), true);
+        compare(coder, 100, 30, 3000);
+        compare(coder, 10, 4, 1 + random.nextInt(2 << 20));
+        compare(coder, 3, 3, 1 + random.nextInt(200_000));
     }
 
-    private void compare(Coder coder, int columns, int rows, int length, boolean accumulate) {
+    private void compare(Coder coder, int columns, int rows, int length) {
         byte[] elements = new byte[rows * columns];
         random.nextBytes(elements);
         Coefficients coefficients = new Coefficients(rows, columns, elements);
@@ -55,14 +53,13 @@ class CoderTest {
                             .mapToObj(row -> segment(arena, size, kind).copyFrom(expected[row]))
                             .toArray(MemorySegment[]::new);
             new ScalarMultiplication(coefficients)
-                    .run(inputs, expected, offset, length, accumulate);
-            coder.prepare(coefficients).run(inputs, actual, offset, length, accumulate);
+                    .run(inputs, expected, offset, length);
+            coder.prepare(coefficients).run(inputs, actual, offset, length);
             for (int row = 0; row < rows; row++) {
                 assertThat(actual[row].mismatch(expected[row]))
                         .as(
-                                "seed %d, %s: %d x %d, length %d, offset %d, kind %d, accumulate"
-                                        + " %s",
-                                seed, coder.name(), rows, columns, length, offset, kind, accumulate)
+                                "seed %d, %s: %d x %d, length %d, offset %d, kind %d",
+                                seed, coder.name(), rows, columns, length, offset, kind)
                         .isEqualTo(-1);
             }
         }

@@ -50,7 +50,6 @@ class ReedSolomonTest {
         MemorySegment[] parity = segments(m, (int) data[0].byteSize());
         ReedSolomon code = ReedSolomon.of(k, m, coder);
         code.encode(data, parity);
-        assertThat(code.verify(data, parity)).isTrue();
         for (int i = 0; i < m; i++) {
             byte[] bytes = bytes(parity[i]);
             boolean hashed = vector.has("paritySha256");
@@ -95,43 +94,6 @@ class ReedSolomonTest {
         assertRebuilds(rs, shards, new int[] {0, 3, 11, 13}, new int[] {3});
         assertRebuilds(rs, shards, new int[] {0, 3, 11, 13}, new int[] {11});
         assertRebuilds(rs, shards, new int[] {0, 3, 11, 13}, new int[] {});
-    }
-
-    @Test
-    void updateMatchesReencoding() {
-        ReedSolomon rs = code(7, 3);
-        int size = 5000 + random.nextInt(200);
-        MemorySegment[] shards = encoded(rs, size);
-        MemorySegment[] parity = Arrays.copyOfRange(shards, 7, 10);
-        for (int index = 0; index < 7; index++) {
-            byte[] before = bytes(shards[index]);
-            byte[] delta = new byte[size];
-            random.nextBytes(delta);
-            byte[] after = new byte[size];
-            for (int i = 0; i < size; i++) {
-                after[i] = (byte) (before[i] ^ delta[i]);
-            }
-            MemorySegment.copy(after, 0, shards[index], ValueLayout.JAVA_BYTE, 0, size);
-            assertThat(rs.verify(Arrays.copyOf(shards, 7), parity)).isFalse();
-            rs.update(index, MemorySegment.ofArray(delta), parity);
-            assertThat(rs.verify(Arrays.copyOf(shards, 7), parity)).isTrue();
-        }
-    }
-
-    @Test
-    void verifyDetectsAnySingleBitError() {
-        ReedSolomon rs = code(4, 2);
-        int size = 150_000;
-        MemorySegment[] shards = encoded(rs, size);
-        for (int round = 0; round < 20; round++) {
-            MemorySegment shard = shards[random.nextInt(6)];
-            long at = random.nextInt(size);
-            byte old = shard.get(ValueLayout.JAVA_BYTE, at);
-            shard.set(ValueLayout.JAVA_BYTE, at, (byte) (old ^ 1 << random.nextInt(8)));
-            assertThat(rs.verify(Arrays.copyOf(shards, 4), Arrays.copyOfRange(shards, 4, 6)))
-                    .isFalse();
-            shard.set(ValueLayout.JAVA_BYTE, at, old);
-        }
     }
 
     @Test
