@@ -37,57 +37,10 @@ public final class S3Gateway implements AutoCloseable {
     /**
      * Starts a gateway and returns once it is listening.
      *
-     * @throws java.io.UncheckedIOException if the address cannot be bound or the TLS files are
-     *     unusable
-     */
-    public static S3Gateway start(
-            GatewayConfig config,
-            Metadata metadata,
-            StreamWriter writer,
-            StreamReader reader,
-            InlineBodies inline) {
-        return start(config, Credentials.of(config.root()), metadata, writer, reader, inline);
-    }
-
-    /** Starts a gateway that also accepts access keys other than the root key. */
-    public static S3Gateway start(
-            GatewayConfig config,
-            Credentials credentials,
-            Metadata metadata,
-            StreamWriter writer,
-            StreamReader reader,
-            InlineBodies inline) {
-        return start(config, credentials, metadata, writer, reader, inline, RequestListener.none());
-    }
-
-    /** Starts a gateway that reports every request to a listener. */
-    public static S3Gateway start(
-            GatewayConfig config,
-            Credentials credentials,
-            Metadata metadata,
-            StreamWriter writer,
-            StreamReader reader,
-            InlineBodies inline,
-            RequestListener listener) {
-        return start(
-                config,
-                credentials,
-                metadata,
-                writer,
-                reader,
-                inline,
-                null,
-                listener,
-                null,
-                Probes.NONE,
-                ReadThrough.NONE);
-    }
-
-    /**
-     * Starts a gateway that also packs small bodies, and serves the IAM API and health checks.
-     *
      * @param packs null to store small bodies as streams
      * @param directory null to disable the IAM API
+     * @throws java.io.UncheckedIOException if the address cannot be bound or the TLS files are
+     *     unusable
      */
     public static S3Gateway start(
             GatewayConfig config,

@@ -64,7 +64,7 @@ class CustomerKeysInClearTest {
                         Bytes.copyOf(PUBLIC_WRITE_POLICY.getBytes(StandardCharsets.UTF_8)),
                         0,
                         bucket));
-        return new S3Dispatcher(
+        return TestGateways.dispatcher(
                 new Addressing(List.of("localhost"), List.of()),
                 MemoryBackend.of(metadata, directory.resolve("kek"), inClear));
     }

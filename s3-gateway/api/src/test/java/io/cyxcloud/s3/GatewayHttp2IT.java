@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -64,9 +65,10 @@ class GatewayHttp2IT {
         new Random(6).nextBytes(body);
         PemPair pair = new TestAuthority(directory).issueEndpoint("EC");
         gateway =
-                S3Gateway.start(
-                        GatewayConfig.of("127.0.0.1", 0, ROOT)
-                                .withTls(pair.write(directory, GatewayConfig.Tls::new)),
+                TestGateways.start(
+                        ConfigChanges.apply(
+                                GatewayConfig.of("127.0.0.1", 0, ROOT),
+                                Map.of("tls", pair.write(directory, GatewayConfig.Tls::new))),
                         metadata,
                         streams,
                         streams,

@@ -25,6 +25,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -67,8 +68,8 @@ class GatewayTlsIT {
 
     private S3Gateway gateway(GatewayConfig.Tls files) throws IOException {
         MemoryStreams streams = new MemoryStreams();
-        return S3Gateway.start(
-                GatewayConfig.of("127.0.0.1", 0, ROOT).withTls(files),
+        return TestGateways.start(
+                ConfigChanges.apply(GatewayConfig.of("127.0.0.1", 0, ROOT), Map.of("tls", files)),
                 new InMemoryPlacement().metadata(),
                 streams,
                 streams,

@@ -17,7 +17,6 @@ import io.cyxcloud.s3.iam.WebIdentities;
 import io.cyxcloud.s3.identity.UserCredentials;
 import io.cyxcloud.s3.policy.core.AccountId;
 import io.cyxcloud.s3.request.ReadThrough;
-import io.cyxcloud.s3.request.RequestListener;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.io.IOException;
 import java.net.URI;
@@ -110,7 +109,7 @@ class IamIT {
                         streams,
                         new InlineBodies(master),
                         null,
-                        RequestListener.none(),
+                        _ -> {},
                         new IamDirectory(
                                 placement.identities(),
                                 secrets,

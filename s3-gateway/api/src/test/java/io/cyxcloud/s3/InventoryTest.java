@@ -85,7 +85,7 @@ class InventoryTest {
                             command(), name, BucketSetting.POLICY, policy, 0, bucket.getValue()));
         }
         backend = MemoryBackend.of(metadata, directory.resolve("kek"), false);
-        gateway = new S3Dispatcher(new Addressing(List.of("localhost"), List.of()), backend);
+        gateway = TestGateways.dispatcher(new Addressing(List.of("localhost"), List.of()), backend);
     }
 
     private static CommandId command() {

@@ -56,7 +56,7 @@ final class LoopbackGateway implements AutoCloseable {
     }
 
     LoopbackGateway(Path directory, Probes probes) throws IOException {
-        this(directory, probes, UnaryOperator.identity(), RequestListener.none());
+        this(directory, probes, UnaryOperator.identity(), _ -> {});
     }
 
     LoopbackGateway(

@@ -61,7 +61,7 @@ class MultipartChecksumIT {
     static void start() throws IOException {
         MemoryStreams streams = new MemoryStreams();
         gateway =
-                S3Gateway.start(
+                TestGateways.start(
                         GatewayConfig.of("127.0.0.1", 0, ROOT),
                         new InMemoryPlacement().metadata(),
                         streams,

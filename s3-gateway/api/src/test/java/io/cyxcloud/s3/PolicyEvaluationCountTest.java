@@ -50,10 +50,10 @@ class PolicyEvaluationCountTest {
         Addressing addressing = new Addressing(List.of("localhost"), List.of());
         Path masterKey = directory.resolve("kek");
         gateway =
-                new S3Dispatcher(
+                TestGateways.dispatcher(
                         addressing, MemoryBackend.of(placement.metadata(), masterKey, false));
         otherDispatcher =
-                new S3Dispatcher(addressing, MemoryBackend.of(otherGateway, masterKey, false));
+                TestGateways.dispatcher(addressing, MemoryBackend.of(otherGateway, masterKey, false));
         createBucket(POLICY);
         evaluations("PUT", "/open/k");
     }

@@ -8,7 +8,7 @@ import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.s3.auth.core.AmzDate;
 import io.cyxcloud.s3.auth.core.Credential;
-import io.cyxcloud.s3.auth.core.Credentials;
+import io.cyxcloud.s3.auth.core.RootOnly;
 import io.cyxcloud.s3.auth.core.SigningScope;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.protocol.core.Hashes;
@@ -60,13 +60,14 @@ class PostObjectIT {
     void start() throws IOException {
         MemoryStreams streams = new MemoryStreams();
         gateway =
-                S3Gateway.start(
+                TestGateways.start(
                         GatewayConfig.of("127.0.0.1", 0, ROOT),
-                        Credentials.of(ROOT),
+                        new RootOnly(ROOT),
                         new InMemoryPlacement().metadata(),
                         streams,
                         streams,
-                        new InlineBodies(FileKeyProvider.open(directory.resolve("kek"))));
+                        new InlineBodies(FileKeyProvider.open(directory.resolve("kek"))),
+                        _ -> {});
         s3 =
                 S3Client.builder()
                         .endpointOverride(URI.create("http://127.0.0.1:" + gateway.port()))

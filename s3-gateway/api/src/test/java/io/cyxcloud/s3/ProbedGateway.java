@@ -114,7 +114,7 @@ final class ProbedGateway {
                                 (_, method, arguments) -> call(metadata, method, arguments));
         try {
             dispatcher =
-                    new S3Dispatcher(
+                    TestGateways.dispatcher(
                             new Addressing(List.of("localhost"), List.of()),
                             MemoryBackend.reproducible(
                                     recording,

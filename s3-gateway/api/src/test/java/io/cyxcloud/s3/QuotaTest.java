@@ -50,7 +50,7 @@ class QuotaTest {
                         metadata.execute(
                                 new ConfigureBucket(
                                         command(), "open", setting, document, 0, bucket)));
-        return new S3Dispatcher(
+        return TestGateways.dispatcher(
                 new Addressing(List.of("localhost"), List.of()),
                 MemoryBackend.of(metadata, directory.resolve("kek"), false));
     }

@@ -73,12 +73,12 @@ class ReadThroughTest implements ReadThrough.Source {
         metadata.execute(
                 new BucketCommand.ConfigureBucket(
                         backend.commandId(), "live", BucketSetting.POLICY, policy, 0, bucket));
-        gateway = new S3Dispatcher(addressing, backend);
+        gateway = TestGateways.dispatcher(addressing, backend);
         status("PUT", "source/secret", Map.of("x-amz-tagging", "kind=secret"));
         status("PUT", "source/plain", Map.of());
         status("PUT", "plain", Map.of());
         ReadThrough attached = (_, _) -> Optional.of(this);
-        gateway = new S3Dispatcher(addressing, RecordCopy.with(backend, "readThrough", attached));
+        gateway = TestGateways.dispatcher(addressing, RecordCopy.with(backend, "readThrough", attached));
     }
 
     @ParameterizedTest

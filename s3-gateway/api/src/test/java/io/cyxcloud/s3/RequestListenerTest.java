@@ -7,7 +7,7 @@ import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.s3.auth.core.Credential;
-import io.cyxcloud.s3.auth.core.Credentials;
+import io.cyxcloud.s3.auth.core.RootOnly;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.net.HttpURLConnection;
@@ -46,9 +46,9 @@ class RequestListenerTest {
     void start() throws Exception {
         MemoryStreams streams = new MemoryStreams();
         gateway =
-                S3Gateway.start(
+                TestGateways.start(
                         GatewayConfig.of("127.0.0.1", 0, ROOT),
-                        Credentials.of(ROOT),
+                        new RootOnly(ROOT),
                         new InMemoryPlacement().metadata(),
                         streams,
                         streams,

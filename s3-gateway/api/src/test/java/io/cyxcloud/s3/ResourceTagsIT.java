@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.s3.http.Probes;
 import io.cyxcloud.s3.policy.core.AccountId;
-import io.cyxcloud.s3.request.RequestListener;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -65,7 +64,7 @@ class ResourceTagsIT {
                         directory,
                         Probes.NONE,
                         config -> ConfigChanges.apply(config, Map.of("requestsPerSecondMax", 1)),
-                        RequestListener.none());
+                        _ -> {});
         s3 = gateway.addUser("ann", ANN);
         assertThat(
                         Stream.generate(() -> control("ann", "GET", TAGS, ""))

@@ -82,7 +82,7 @@ class S3GatewayIT {
     static void start() throws IOException {
         InlineBodies inline = new InlineBodies(FileKeyProvider.open(dir.resolve("kek")));
         gateway =
-                S3Gateway.start(
+                TestGateways.start(
                         GatewayConfig.of("127.0.0.1", 0, ROOT),
                         PLACEMENT.metadata(),
                         STREAMS,

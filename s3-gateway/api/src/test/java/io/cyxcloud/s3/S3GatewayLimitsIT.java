@@ -97,7 +97,7 @@ class S3GatewayLimitsIT {
 
     private static S3Gateway start(int requestsPerSecondMax, int requestsPerKeyMax)
             throws IOException {
-        return S3Gateway.start(
+        return TestGateways.start(
                 ConfigChanges.apply(
                         GatewayConfig.of("127.0.0.1", 0, ROOT),
                         Map.ofEntries(

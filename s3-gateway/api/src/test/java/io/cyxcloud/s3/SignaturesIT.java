@@ -14,6 +14,7 @@ import io.cyxcloud.s3.auth.core.CanonicalRequest;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.auth.core.PayloadMode;
+import io.cyxcloud.s3.auth.core.RootOnly;
 import io.cyxcloud.s3.auth.core.SigV2;
 import io.cyxcloud.s3.auth.core.SigV4;
 import io.cyxcloud.s3.auth.core.SigningScope;
@@ -119,7 +120,7 @@ class SignaturesIT {
                     .as(region)
                     .isEqualTo(200);
             PostFields form = v4Form(region);
-            Credentials keys = Credentials.of(ROOT);
+            Credentials keys = new RootOnly(ROOT);
             assertThat(new PostSignature(Regions.of("here"), true).authenticate(form, keys, 0))
                     .isInstanceOf(Authentication.Signed.class);
             PostSignature strict = new PostSignature(new Regions("here", Map.of(), true), true);
@@ -132,7 +133,7 @@ class SignaturesIT {
     void aVersion4FormHasASigningTime() {
         Authentication form =
                 new PostSignature(Regions.of("here"), true)
-                        .authenticate(v4Form("here"), Credentials.of(ROOT), 0);
+                        .authenticate(v4Form("here"), new RootOnly(ROOT), 0);
         assertThat(((Authentication.Signed) form).method().signedAtMs())
                 .isEqualTo(Instant.parse("2026-01-01T00:00:00Z").toEpochMilli());
     }
@@ -268,7 +269,7 @@ class SignaturesIT {
     @Test
     void theOperatorCanForbidVersion2Everywhere() {
         Regions regions = Regions.of("us-east-1");
-        Credentials keys = Credentials.of(ROOT);
+        Credentials keys = new RootOnly(ROOT);
         for (RequestHead head :
                 List.of(
                         RequestHead.of("GET", "/", Headers.of(Map.of("authorization", "AWS a:b"))),

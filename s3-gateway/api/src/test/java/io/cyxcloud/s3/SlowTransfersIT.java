@@ -60,7 +60,7 @@ class SlowTransfersIT {
         assertThat(base.keepAliveAfterMs()).isLessThan(2_000);
         MemoryStreams streams = new MemoryStreams();
         gateway =
-                S3Gateway.start(
+                TestGateways.start(
                         ConfigChanges.apply(
                                 base,
                                 Map.of(

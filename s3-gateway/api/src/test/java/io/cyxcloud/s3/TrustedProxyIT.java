@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,7 +60,7 @@ class TrustedProxyIT {
         TrustedProxies proxies = TrustedProxies.parse(List.of(proxy), "x-forwarded");
         LoopbackGateway gateway =
                 new LoopbackGateway(
-                        directory, Probes.NONE, config -> config.withProxies(proxies), log::add);
+                        directory, Probes.NONE, config -> ConfigChanges.apply(config, Map.of("proxies", proxies)), log::add);
         gateway.client().createBucket(b -> b.bucket("proxied"));
         gateway.client().putBucketPolicy(b -> b.bucket("proxied").policy(POLICY));
         return gateway;

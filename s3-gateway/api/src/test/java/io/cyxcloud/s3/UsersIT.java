@@ -69,13 +69,14 @@ class UsersIT {
         credentials = new UserCredentials(ROOT, secrets);
         MemoryStreams streams = new MemoryStreams();
         gateway =
-                S3Gateway.start(
+                TestGateways.start(
                         GatewayConfig.of("127.0.0.1", 0, ROOT),
                         credentials,
                         placement.metadata(),
                         streams,
                         streams,
-                        new InlineBodies(master));
+                        new InlineBodies(master),
+                        _ -> {});
         for (String name : new String[] {"alice", "bob"}) {
             keys.apply(
                     new UserCreated(COMMAND, name, name.toUpperCase(Locale.ROOT), name + "-id", 1));

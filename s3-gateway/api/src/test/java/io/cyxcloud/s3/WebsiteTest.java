@@ -73,7 +73,7 @@ class WebsiteTest {
 
     /** Returns a new dispatcher with empty caches. */
     private S3Dispatcher open() throws IOException {
-        return new S3Dispatcher(
+        return TestGateways.dispatcher(
                 new Addressing(List.of("localhost"), List.of("web.localhost")),
                 MemoryBackend.of(metadata, directory.resolve("kek"), false));
     }

@@ -150,47 +150,6 @@ public record GatewayConfig(
                 10_000);
     }
 
-    /** Returns a copy with TLS enabled. */
-    public GatewayConfig withTls(Tls files) {
-        return with(files, proxies);
-    }
-
-    /** Returns a copy that trusts the given proxies. */
-    public GatewayConfig withProxies(TrustedProxies trusted) {
-        return with(tls, trusted);
-    }
-
-    private GatewayConfig with(@Nullable Tls files, TrustedProxies trusted) {
-        return new GatewayConfig(
-                host,
-                port,
-                regions,
-                classes,
-                signatureV2,
-                addressing,
-                root,
-                ownership,
-                inlineSizeBytesMax,
-                headerBytesMax,
-                connectionsMax,
-                requestsInFlightMax,
-                requestsPerSecondMax,
-                requestsPerKeyMax,
-                headerTimeoutMs,
-                idleTimeoutMs,
-                bodyTimeoutMs,
-                queueTimeoutMs,
-                pauseTimeoutMs,
-                keepAliveAfterMs,
-                shutdownTimeoutMs,
-                files,
-                trusted,
-                customerKeysInClear,
-                lifecycleDayMs,
-                notificationTargets,
-                bucketsPerUserMax);
-    }
-
     private static void require(boolean condition, String name, Object value, String expected) {
         if (!condition) {
             throw new IllegalArgumentException(name + " " + value + ": expected " + expected);

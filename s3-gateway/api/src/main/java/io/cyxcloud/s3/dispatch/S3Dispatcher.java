@@ -147,10 +147,6 @@ public final class S3Dispatcher {
     private final AccessKeyLimiter limits;
     private final Map<Operation, OperationHandler> handlers = new EnumMap<>(Operation.class);
 
-    public S3Dispatcher(Addressing addressing, Backend backend) {
-        this(addressing, backend, null, new AccessKeyLimiter(0, 0), true);
-    }
-
     /**
      * Creates a dispatcher that also serves an account API on the same endpoint.
      *

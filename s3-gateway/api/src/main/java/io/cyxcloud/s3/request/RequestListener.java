@@ -16,9 +16,4 @@ public interface RequestListener {
      * this call.
      */
     void onCompleted(AccessRecord request);
-
-    /** Returns a listener that does nothing. */
-    static RequestListener none() {
-        return _ -> {};
-    }
 }

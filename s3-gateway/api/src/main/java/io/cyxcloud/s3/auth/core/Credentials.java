@@ -53,20 +53,4 @@ public interface Credentials {
     default Quota quota(String ownerId) {
         return Quota.NONE;
     }
-
-    /** Returns credentials that contain only the root key. */
-    static Credentials of(Credential root) {
-        return new Credentials() {
-            @Override
-            public Optional<Credential> find(String accessKey) {
-                return accessKey.equals(root.accessKey()) ? Optional.of(root) : Optional.empty();
-            }
-
-            @Override
-            public Owner owner(String ownerId) {
-                return new Owner(
-                        ownerId, ownerId.equals(root.ownerId()) ? root.displayName() : ownerId);
-            }
-        };
-    }
 }

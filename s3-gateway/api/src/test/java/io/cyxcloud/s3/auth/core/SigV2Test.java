@@ -40,7 +40,7 @@ class SigV2Test {
             new Credentials() {
                 @Override
                 public Optional<Credential> find(String accessKey) {
-                    return Credentials.of(ROOT).find(accessKey);
+                    return new RootOnly(ROOT).find(accessKey);
                 }
 
                 @Override

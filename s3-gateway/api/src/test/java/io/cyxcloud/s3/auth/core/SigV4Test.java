@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class SigV4Test {
     private static final String ACCESS_KEY = "AKIAIOSFODNN7EXAMPLE";
     private static final Credentials KEYS =
-            Credentials.of(
+            new RootOnly(
                     Credential.root(
                             ACCESS_KEY,
                             "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY",
