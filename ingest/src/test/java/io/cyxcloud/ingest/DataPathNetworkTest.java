@@ -23,6 +23,8 @@ import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.ShardClientConfig;
+import io.cyxcloud.shardstore.client.Transport;
+import io.cyxcloud.shardstore.client.TransportConfig;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.testkit.Seeds;
 import io.cyxcloud.testkit.TestAuthority;
@@ -80,7 +82,7 @@ class DataPathNetworkTest {
         }
         client =
                 new ShardClient(
-                        ShardClientConfig.standard(), certificates.issue("gateway", "g1"), threads);
+                        ShardClientConfig.standard(), certificates.issue("gateway", "g1"), threads, TransportConfig.of(Transport.AUTO));
         log = new SimulatedCluster(infos, random);
         transport = ShardTransport.of(client);
         path =

@@ -20,11 +20,6 @@ public record DefaultRetention(
         }
     }
 
-    /** Creates a default without an event hold. */
-    public DefaultRetention(LockMode mode, int days, int years) {
-        this(mode, days, years, null);
-    }
-
     /** Returns the fixed period, or null if there is only an event hold. */
     public @Nullable RetentionPeriod period() {
         return days == 0 && years == 0 ? null : new RetentionPeriod(days, years);

@@ -76,12 +76,6 @@ public sealed interface StreamEvent {
             long copyId,
             @Nullable ObjectName object)
             implements ForStream {
-        /** Creates a release by an owner that is no copy, and whose history keeps the stream. */
-        public StreamReleased(
-                StreamId stream, OwnerId owner, int partition, long offset, long atMs) {
-            this(stream, owner, partition, offset, atMs, false, 0, null);
-        }
-
         public StreamReleased withObject(ObjectName value) {
             return new StreamReleased(
                     stream, owner, partition, offset, atMs, erased, copyId, value);

@@ -184,23 +184,6 @@ public sealed interface ObjectCommand {
             boolean bypassGovernance,
             RequestOrigin origin)
             implements ForVersion {
-        /** Creates the command without an origin. */
-        public EraseObject(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                @Nullable VersionName version,
-                String requestedBy,
-                boolean bypassGovernance) {
-            this(
-                    commandId,
-                    bucket,
-                    key,
-                    version,
-                    requestedBy,
-                    bypassGovernance,
-                    RequestOrigin.UNKNOWN);
-        }
     }
 
     /**
@@ -654,10 +637,6 @@ public sealed interface ObjectCommand {
     record ExpireUpload(
             CommandId commandId, BucketId bucket, String key, UploadId upload, RequestOrigin origin)
             implements ForKey {
-        /** Creates the command without an origin. */
-        public ExpireUpload(CommandId commandId, BucketId bucket, String key, UploadId upload) {
-            this(commandId, bucket, key, upload, RequestOrigin.UNKNOWN);
-        }
     }
 
     /**

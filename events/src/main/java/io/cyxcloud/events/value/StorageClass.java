@@ -1,6 +1,5 @@
 package io.cyxcloud.events.value;
 
-import java.util.Collection;
 import java.util.List;
 
 /**
@@ -130,14 +129,6 @@ public record StorageClass(
      */
     public String label() {
         return datacenters.isEmpty() ? name : name + "@" + String.join("+", datacenters);
-    }
-
-    /**
-     * Returns the maximum shards per datacenter in a cluster with these datacenters. Only allowed
-     * datacenters are counted.
-     */
-    public int perDatacenterMax(Collection<String> distinctDatacenters) {
-        return perDatacenterMax((int) distinctDatacenters.stream().filter(this::allows).count());
     }
 
     /** Returns the maximum shards per datacenter for a number of datacenters. */

@@ -130,7 +130,7 @@ enum InjectedDefect {
             new ProductionRules(plan) {
                 @Override
                 RepairLoad load() {
-                    return new RepairLoad(new RepairBudget(1 << 20, 1 << 20, 1L << 50, 1L << 50));
+                    return new RepairLoad(new RepairBudget(1 << 20, 1 << 20, 1L << 50, 1L << 50, Long.MAX_VALUE));
                 }
             }),
     IGNORES_PER_NODE_BUDGET(plan ->
@@ -143,7 +143,8 @@ enum InjectedDefect {
                                     budget.repairsMax(),
                                     1 << 20,
                                     budget.bytesMax(),
-                                    budget.bytesMax()));
+                                    budget.bytesMax(),
+                                    Long.MAX_VALUE));
                 }
             }),
     MASS_SILENCE_COUNTS_AS_FAILURES(

@@ -46,7 +46,7 @@ final class SimulationPlans {
                         3 * ONCE_PER_RUN / (1 + SimContext.PARTITIONS)),
                 HOUR_MS / 4,
                 RepairLimits.DEFAULT,
-                new RepairBudget(8, 2, 128L << 20, 8L << 20),
+                new RepairBudget(8, 2, 128L << 20, 8L << 20, Long.MAX_VALUE),
                 1,
                 4 << 20);
     }

@@ -62,15 +62,11 @@ public final class ChunkBuffer implements AutoCloseable {
      * remaining shards are pushed in the background. May be called once.
      *
      * @param tail the bytes that end the last data shard; may be empty
+     * @param leaseMsMax shortens the configured lease
      * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_NODES} or {@code
      *     STORAGE_FULL}
      * @throws io.cyxcloud.events.log.LogUnavailableException if the placement was not appended
      */
-    public Stored store(StreamId stream, byte[] tail) throws InterruptedIOException {
-        return store(stream, tail, Long.MAX_VALUE);
-    }
-
-    /** Like {@link #store(StreamId, byte[])}, with a lease of at most {@code leaseMsMax}. */
     public Stored store(StreamId stream, byte[] tail, long leaseMsMax)
             throws InterruptedIOException {
         int lengthBytes = released ? 0 : bytes().writerIndex() + tail.length;

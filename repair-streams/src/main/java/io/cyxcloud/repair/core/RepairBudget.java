@@ -56,12 +56,6 @@ public record RepairBudget(
         }
     }
 
-    /** Creates a budget without a cross-datacenter limit. */
-    public RepairBudget(
-            int repairsMax, int repairsPerNodeMax, long bytesMax, long bytesPerNodeMax) {
-        this(repairsMax, repairsPerNodeMax, bytesMax, bytesPerNodeMax, Long.MAX_VALUE);
-    }
-
     /**
      * Returns a budget of 4 MiB per repair. One node may receive a quarter of it, and one
      * datacenter half of it from others.

@@ -59,11 +59,6 @@ public final class Authenticator {
             new Sessions(ConsoleLimits.SESSIONS_MAX, ConsoleLimits.SESSIONS_PER_OWNER_MAX);
     private final SignInLimiter attempts = new SignInLimiter(ConsoleLimits.FAILURES_MAX);
 
-    /** Creates an authenticator that trusts no reverse proxy. */
-    public Authenticator(Credentials credentials, Regions regions, InstantSource clock) {
-        this(credentials, regions, TrustedProxies.NONE, clock);
-    }
-
     public Authenticator(
             Credentials credentials, Regions regions, TrustedProxies proxies, InstantSource clock) {
         this.proxies = proxies;

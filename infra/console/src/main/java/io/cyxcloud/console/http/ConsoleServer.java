@@ -88,17 +88,6 @@ public final class ConsoleServer implements AutoCloseable {
         }
     }
 
-    /** Starts a server for plain HTTP. */
-    public static ConsoleServer start(
-            String host,
-            int port,
-            Authenticator authenticator,
-            AdminService admin,
-            List<ConsoleExtension> extensions)
-            throws InterruptedException {
-        return start(host, port, null, authenticator, admin, extensions);
-    }
-
     /**
      * Starts the server and returns once the port is bound.
      *

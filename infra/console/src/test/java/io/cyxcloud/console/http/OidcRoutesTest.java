@@ -17,6 +17,7 @@ import io.cyxcloud.s3.identity.SessionTokens;
 import io.cyxcloud.s3.identity.UserCredentials;
 import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.Regions;
+import io.cyxcloud.s3.proxy.TrustedProxies;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -94,6 +95,7 @@ class OidcRoutesTest {
                                 new Authenticator(
                                         credentials,
                                         Regions.of("us-east-1"),
+                                        TrustedProxies.NONE,
                                         InstantSource.system()),
                                 new AdminService(List.of(), new NoAudit()),
                                 List.of(

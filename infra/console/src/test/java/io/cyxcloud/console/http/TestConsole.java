@@ -11,6 +11,7 @@ import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.s3.auth.core.RequestSigner;
 import io.cyxcloud.s3.protocol.core.Regions;
+import io.cyxcloud.s3.proxy.TrustedProxies;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -41,12 +42,12 @@ final class TestConsole implements AutoCloseable, AuditTrail {
 
     TestConsole(List<Route<?, ?>> routes) throws InterruptedException {
         admin = new AdminService(routes, this);
-        server = ConsoleServer.start("127.0.0.1", 0, authenticator(), admin, List.of());
+        server = ConsoleServer.start("127.0.0.1", 0, null, authenticator(), admin, List.of());
     }
 
     Authenticator authenticator() {
         return new Authenticator(
-                keys, Regions.of("us-east-1"), () -> Instant.now().plusMillis(aheadMs.get()));
+                keys, Regions.of("us-east-1"), TrustedProxies.NONE, () -> Instant.now().plusMillis(aheadMs.get()));
     }
 
     URI uri(String path) {

@@ -56,11 +56,7 @@ public final class ObjectScan {
     private final int rowsAsOfMax;
     private final VersionScan versions;
 
-    ObjectScan(Rows rows) {
-        this(rows, ROWS_AS_OF_MAX);
-    }
-
-    /** Creates a scan with a custom value for {@link #ROWS_AS_OF_MAX}, which must be at least 1. */
+    /** Creates a scan. The limit is at least 1, and normally {@link #ROWS_AS_OF_MAX}. */
     ObjectScan(Rows rows, int rowsAsOfMax) {
         this.rows = rows;
         this.rowsAsOfMax = rowsAsOfMax;

@@ -25,7 +25,7 @@ class CheckpointCutTest {
     private static final StreamEvent.ForStream REFERENCE =
             new StreamEvent.StreamReferenced(STREAM, OWNER, 1, 0, 10, 1_000, null, null);
     private static final StreamEvent.ForStream RELEASE =
-            new StreamEvent.StreamReleased(STREAM, OWNER, 0, 11, 2_000);
+            new StreamEvent.StreamReleased(STREAM, OWNER, 0, 11, 2_000, false, 0, null);
 
     private final CheckpointCut cut = new CheckpointCut();
 

@@ -31,6 +31,7 @@ import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteMethod;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.LockMode;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionId;
@@ -141,7 +142,7 @@ final class AnnotationLifetimeTest {
         assertThat(
                         at.metadata.execute(
                                 new EraseObject(
-                                        at.command(), at.bucket, "k", version, "test", false)))
+                                        at.command(), at.bucket, "k", version, "test", false, RequestOrigin.UNKNOWN)))
                 .isInstanceOf(ObjectAccepted.class);
         StreamId sharedPack = shared.getFirst().pack();
         assertThat(at.candidates(CompactionReason.PURGE)).containsExactly(sharedPack);
@@ -335,7 +336,7 @@ final class AnnotationLifetimeTest {
         assertThat(
                         at.metadata.execute(
                                 new EraseObject(
-                                        at.command(), at.bucket, "k", other, "test", false)))
+                                        at.command(), at.bucket, "k", other, "test", false, RequestOrigin.UNKNOWN)))
                 .isInstanceOf(ObjectAccepted.class);
 
         assertThat(at.metadata.annotationsAsOf(at.bucket, "k", original, thenMs))

@@ -28,6 +28,7 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
@@ -299,7 +300,8 @@ class GarbageModelTest {
                                         key,
                                         null,
                                         "test",
-                                        false),
+                                        false,
+                                        RequestOrigin.UNKNOWN),
                                 nowMs);
                 truth.erase(key);
             }

@@ -31,6 +31,7 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.VersionId;
@@ -241,7 +242,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     }
 
     void erase(String key) {
-        metadata.execute(new EraseObject(command(), bucket, key, null, "test", false));
+        metadata.execute(new EraseObject(command(), bucket, key, null, "test", false, RequestOrigin.UNKNOWN));
     }
 
     ObjectRow current(String key) {

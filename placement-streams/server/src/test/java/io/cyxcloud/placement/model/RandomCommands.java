@@ -30,6 +30,7 @@ import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteCondition.IfAbsent;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.LockMode;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
@@ -88,7 +89,7 @@ public final class RandomCommands {
     private ObjectCommand versionCommand(CommandId id, String key, int number) {
         return switch (random.nextInt(14)) {
             case 12 -> new ExpireVersion(id, Given.BUCKET, key, name());
-            case 13 -> new ExpireUpload(id, Given.BUCKET, key, Given.upload(1 + random.nextInt(4)));
+            case 13 -> new ExpireUpload(id, Given.BUCKET, key, Given.upload(1 + random.nextInt(4)), RequestOrigin.UNKNOWN);
             case 0 ->
                     new ApplyBucketRules(
                             id,

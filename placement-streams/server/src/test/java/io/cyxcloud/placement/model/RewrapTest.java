@@ -20,6 +20,7 @@ import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.ReplicationStatus;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.UploadId;
@@ -148,7 +149,7 @@ final class RewrapTest {
 
         ObjectReply reply =
                 at.metadata.execute(
-                        new EraseObject(at.command(), at.bucket, "key", first, "test", false));
+                        new EraseObject(at.command(), at.bucket, "key", first, "test", false, RequestOrigin.UNKNOWN));
 
         assertThat(((ObjectRejected) reply).detail()).contains("shares the same data");
     }

@@ -175,7 +175,8 @@ final class SharedStreamTest {
                                         "source",
                                         original,
                                         "test",
-                                        false)))
+                                        false,
+                                        RequestOrigin.UNKNOWN)))
                 .isInstanceOf(ObjectAccepted.class);
         at.backUp();
         assertThat(report()).containsExactly("source: source");

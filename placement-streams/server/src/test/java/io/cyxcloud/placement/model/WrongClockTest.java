@@ -186,7 +186,7 @@ class WrongClockTest {
     }
 
     private void enableLock() {
-        DefaultRetention retention = new DefaultRetention(LockMode.COMPLIANCE, 30, 0);
+        DefaultRetention retention = new DefaultRetention(LockMode.COMPLIANCE, 30, 0, null);
         BucketRules rules = new BucketRules(1, BucketVersioning.ENABLED, true, retention);
         fold(new ApplyBucketRules(id(), Given.BUCKET, rules, null, null), T0);
     }

@@ -8,6 +8,7 @@ import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.model.MapStore;
 import io.cyxcloud.placement.object.core.Given;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class HistoryTablesTest {
     private final MapStore store = new MapStore();
     private final ObjectTables tables = new ObjectTables(new Rows(store));
-    private final ObjectScan scan = new ObjectScan(new Rows(store));
+    private final ObjectScan scan = new ObjectScan(new Rows(store), ObjectScan.ROWS_AS_OF_MAX);
 
     @Test
     void anOverwrittenAndADeletedObjectAreReadAsOfTheirTime() {
@@ -61,7 +62,7 @@ class HistoryTablesTest {
                 new DeleteObject(
                         Given.command(3), Given.BUCKET, "a", new Always(), 1, null, false));
         apply(400, inline(4, "a"));
-        apply(500, new EraseObject(Given.command(6), Given.BUCKET, "a", null, "me", false));
+        apply(500, new EraseObject(Given.command(6), Given.BUCKET, "a", null, "me", false, RequestOrigin.UNKNOWN));
         for (long timeMs : new long[] {100, 250, 450, 500}) {
             assertThat(versionAt("a", timeMs)).isZero();
         }

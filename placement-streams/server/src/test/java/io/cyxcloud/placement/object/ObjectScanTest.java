@@ -35,7 +35,7 @@ class ObjectScanTest {
 
     private final MapStore store = new MapStore();
     private final ObjectTables tables = new ObjectTables(new Rows(store));
-    private final ObjectScan scan = new ObjectScan(new Rows(store));
+    private final ObjectScan scan = new ObjectScan(new Rows(store), ObjectScan.ROWS_AS_OF_MAX);
     private long next = 1;
 
     /** Writes 20 keys with many versions under two prefixes, and deletes every other key. */

@@ -15,6 +15,7 @@ import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.api.OutOfHistoryException;
@@ -220,7 +221,7 @@ class PointInTimeRestoreTest {
         var _ =
                 metadata.execute(
                         new EraseObject(
-                                Given.command(++number), Given.BUCKET, key, null, "me", false));
+                                Given.command(++number), Given.BUCKET, key, null, "me", false, RequestOrigin.UNKNOWN));
     }
 
     /** If the as-of listing misses a key, the restore must not delete that key. */

@@ -31,6 +31,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
@@ -162,7 +163,7 @@ class TransitionPassTest {
         var _ = put("k", parts());
         transitionTo("GLACIER");
         path.afterCopy =
-                () -> metadata.execute(new EraseObject(id(), BUCKET, "k", null, "test", false));
+                () -> metadata.execute(new EraseObject(id(), BUCKET, "k", null, "test", false, RequestOrigin.UNKNOWN));
 
         run();
 

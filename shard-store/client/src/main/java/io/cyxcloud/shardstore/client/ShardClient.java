@@ -64,12 +64,6 @@ public final class ShardClient implements AutoCloseable {
                 new LocalNodes());
     }
 
-    /** Creates a client on shared event loops, which it does not close. */
-    public ShardClient(ShardClientConfig config, TlsFiles tls, NetThreads threads)
-            throws IOException {
-        this(config, tls, threads, TransportConfig.of(Transport.AUTO));
-    }
-
     /** Creates a client on shared event loops with the given transport settings. */
     public ShardClient(
             ShardClientConfig config, TlsFiles tls, NetThreads threads, TransportConfig transport)

@@ -78,7 +78,8 @@ final class StorageNodeNetworkTest {
                         new ShardClient(
                                 ShardClientConfig.standard(),
                                 authority.issue("gateway", "g1"),
-                                threads)) {
+                                threads,
+                                TransportConfig.of(Transport.AUTO))) {
             try (StorageNode node = start(config, threads)) {
                 ByteBuf payload = ByteBufAllocator.DEFAULT.directBuffer().writeBytes(bytes);
                 client.put(ID, at, SHARD, payload, hash).get(10, TimeUnit.SECONDS);

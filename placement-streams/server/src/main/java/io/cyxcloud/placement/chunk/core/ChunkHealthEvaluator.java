@@ -15,7 +15,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -37,11 +36,6 @@ public final class ChunkHealthEvaluator {
                 row.holders().stream()
                         .filter(holder -> !unavailable.down().contains(holder.node()))
                         .toList());
-    }
-
-    /** Returns the chunk's health, assuming that no node is draining. */
-    public static ChunkHealth health(ChunkRow row, Set<NodeId> down) {
-        return health(row, UnavailableNodes.down(down));
     }
 
     /** Returns the chunk's health. Shards on nodes that are down are unavailable. */

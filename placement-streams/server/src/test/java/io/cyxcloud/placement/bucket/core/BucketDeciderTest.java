@@ -126,7 +126,7 @@ class BucketDeciderTest {
     @Test
     void objectLockRequiresVersioningAndPreventsSuspension() {
         when(create(1));
-        DefaultRetention day = new DefaultRetention(LockMode.GOVERNANCE, 1, 0);
+        DefaultRetention day = new DefaultRetention(LockMode.GOVERNANCE, 1, 0, null);
         SetObjectLock lock = new SetObjectLock(Given.command(60), "b", day, 400, Given.BUCKET);
         assertRejected(when(lock), Rejection.INVALID_BUCKET_STATE);
         when(versioning(1, BucketVersioning.ENABLED));

@@ -66,7 +66,7 @@ class StreamFoldTest {
                 StreamFold.apply(
                         row,
                         new StreamReleased(
-                                STREAM, new OwnerId(Given.id(owner)), partition, offset, atMs),
+                                STREAM, new OwnerId(Given.id(owner)), partition, offset, atMs, false, 0, null),
                         LIMITS);
     }
 

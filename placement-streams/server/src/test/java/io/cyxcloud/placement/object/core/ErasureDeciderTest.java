@@ -54,7 +54,7 @@ class ErasureDeciderTest {
             ObjectState state, @Nullable VersionName version, boolean bypassGovernance) {
         return ObjectDecider.decide(
                 state,
-                new EraseObject(command(99), BUCKET, "k", version, "somebody", bypassGovernance),
+                new EraseObject(command(99), BUCKET, "k", version, "somebody", bypassGovernance, RequestOrigin.UNKNOWN),
                 LOG_MS);
     }
 

@@ -20,6 +20,7 @@ import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteCondition.IfAbsent;
 import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.events.value.OwnerId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
@@ -106,7 +107,7 @@ class StreamReferencesTest {
     }
 
     private static StreamEvent released(long stream, OwnerId owner) {
-        return new StreamReleased(new StreamId(Given.id(stream)), owner, 3, 77, 5_000);
+        return new StreamReleased(new StreamId(Given.id(stream)), owner, 3, 77, 5_000, false, 0, null);
     }
 
     private static OwnerId version(long number) {
@@ -152,7 +153,7 @@ class StreamReferencesTest {
         ObjectRow past = requireNonNull(state.row());
         var _ = commit(2);
         state = state.withHistory(new KeyHistory(List.of(past, past), Set.of(), 0));
-        assertThat(when(new EraseObject(Given.command(3), Given.BUCKET, "k", null, "me", false)))
+        assertThat(when(new EraseObject(Given.command(3), Given.BUCKET, "k", null, "me", false, RequestOrigin.UNKNOWN)))
                 .containsExactly(
                         released(2, version(2)),
                         new StreamReleased(
@@ -199,7 +200,7 @@ class StreamReferencesTest {
                         new KeyHistory(List.of(past), Set.of(), 0, List.of(), List.of(), parts));
         VersionName current = new VersionName.ExactVersion(0, requireNonNull(state.row()).id());
 
-        assertThat(when(new EraseObject(Given.command(3), Given.BUCKET, "k", current, "me", false)))
+        assertThat(when(new EraseObject(Given.command(3), Given.BUCKET, "k", current, "me", false, RequestOrigin.UNKNOWN)))
                 .containsExactly(
                         released(2, version(2)),
                         new StreamReleased(

@@ -375,7 +375,7 @@ class VersionDeciderTest {
                                 1,
                                 BucketVersioning.ENABLED,
                                 true,
-                                new DefaultRetention(LockMode.COMPLIANCE, 1, 0)));
+                                new DefaultRetention(LockMode.COMPLIANCE, 1, 0, null)));
         assertThat(when(state, commit(1, new Always())).events())
                 .singleElement()
                 .isInstanceOfSatisfying(

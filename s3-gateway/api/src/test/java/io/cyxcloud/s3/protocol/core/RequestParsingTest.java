@@ -142,7 +142,7 @@ class RequestParsingTest {
                 () ->
                         LockParser.retention(
                                 Headers.of(Map.of("x-amz-object-lock-mode", "GOVERNANCE")), 0));
-        DefaultRetention byDefault = new DefaultRetention(LockMode.COMPLIANCE, 0, 2);
+        DefaultRetention byDefault = new DefaultRetention(LockMode.COMPLIANCE, 0, 2, null);
         assertThat(LockParser.configuration(utf8(LockParser.configurationDocument(byDefault))))
                 .isEqualTo(byDefault);
         assertThat(LockParser.configuration(utf8(LockParser.configurationDocument(null)))).isNull();
