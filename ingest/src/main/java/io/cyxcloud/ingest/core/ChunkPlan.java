@@ -35,15 +35,6 @@ public record ChunkPlan(ChunkSizes sizes, long lengthBytes) {
         }
     }
 
-    /**
-     * Returns a plan with equally sized chunks. A stream shorter than one chunk becomes a single
-     * smaller chunk.
-     */
-    public static ChunkPlan of(long lengthBytes, int chunkSizeBytes) {
-        return new ChunkPlan(
-                ChunkSizes.uniform((int) Math.min(lengthBytes, chunkSizeBytes)), lengthBytes);
-    }
-
     public int chunkCount() {
         return Math.toIntExact(sizes.count(lengthBytes));
     }

@@ -101,12 +101,12 @@ class ChunkGeometryTest {
     void slicesCoverEveryRangeExactlyOnce() {
         List<ChunkPlan> streams =
                 List.of(
-                        ChunkPlan.of(0, 4 * S),
-                        ChunkPlan.of(5, 4 * S),
-                        ChunkPlan.of(9 * S + 3, 4 * S),
-                        ChunkPlan.of(0, 4 * S),
-                        ChunkPlan.of(8 * S, 4 * S),
-                        ChunkPlan.of(1, 4 * S));
+                        uniformPlan(0, 4 * S),
+                        uniformPlan(5, 4 * S),
+                        uniformPlan(9 * S + 3, 4 * S),
+                        uniformPlan(0, 4 * S),
+                        uniformPlan(8 * S, 4 * S),
+                        uniformPlan(1, 4 * S));
         long total = streams.stream().mapToLong(ChunkPlan::lengthBytes).sum();
         long[] cuts = {0, 1, 4, 5, 6, 4 * S + 5, 8L * S, 9 * S + 8, total - 1, total};
         for (long from : cuts) {
@@ -147,14 +147,23 @@ class ChunkGeometryTest {
 
     @Test
     void plansCountChunksAndSegments() {
-        ChunkPlan plan = ChunkPlan.of(9 * S + 3, 4 * S);
+        ChunkPlan plan = uniformPlan(9 * S + 3, 4 * S);
         assertThat(plan.chunkCount()).isEqualTo(3);
         assertThat(plan.chunkLengthBytes(2)).isEqualTo(S + 3);
         assertThat(plan.firstSegment(2)).isEqualTo(8);
         assertThat(plan.segmentCount()).isEqualTo(10);
-        assertThat(ChunkPlan.of(0, 4 * S).chunkCount()).isZero();
-        assertThat(ChunkPlan.of(7, 4 * S).sizes().firstBytes()).isEqualTo(7);
+        assertThat(uniformPlan(0, 4 * S).chunkCount()).isZero();
+        assertThat(uniformPlan(7, 4 * S).sizes().firstBytes()).isEqualTo(7);
         assertThatThrownBy(() -> new ChunkPlan(ChunkSizes.uniform(S + 1), 2 * S))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    /**
+     * Returns a plan with equally sized chunks. A stream shorter than one chunk becomes a single
+     * smaller chunk.
+     */
+    private static ChunkPlan uniformPlan(long lengthBytes, int chunkSizeBytes) {
+        return new ChunkPlan(
+                ChunkSizes.uniform((int) Math.min(lengthBytes, chunkSizeBytes)), lengthBytes);
     }
 }

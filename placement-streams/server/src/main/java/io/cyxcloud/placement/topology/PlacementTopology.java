@@ -17,7 +17,6 @@ import io.cyxcloud.placement.runtime.SinkKey;
 import io.cyxcloud.placement.runtime.SourceSeek;
 import io.cyxcloud.placement.store.CoalescingStore;
 import io.cyxcloud.placement.store.Rows;
-import io.cyxcloud.placement.store.live.TaskStore;
 import java.util.function.Function;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
@@ -48,11 +47,6 @@ import org.apache.kafka.streams.state.Stores;
  */
 public final class PlacementTopology {
     private PlacementTopology() {}
-
-    /** Builds the topology for a test driver, which has no consumer to move. */
-    public static Topology build(ServedPartitions served, FoldLimits limits) {
-        return build(served, limits, SourceSeek.UNSUPPORTED, TaskStore::temporary);
-    }
 
     /**
      * Builds the topology; each task continues at the record that its store applied last.

@@ -22,6 +22,8 @@ import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.EmittedOffsets;
 import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.runtime.SourceSeek;
+import io.cyxcloud.placement.store.live.TemporaryStores;
 import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
 import java.nio.file.Path;
@@ -69,7 +71,7 @@ final class PipedTopology implements AutoCloseable {
                         new ListeningClock());
         driver =
                 new TopologyTestDriver(
-                        PlacementTopology.build(served, limits),
+                        PlacementTopology.build(served, limits, SourceSeek.UNSUPPORTED, TemporaryStores::named),
                         properties,
                         Instant.ofEpochMilli(1_000_000));
     }

@@ -33,7 +33,9 @@ import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.runtime.PartitionDigester;
+import io.cyxcloud.placement.runtime.SourceSeek;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
+import io.cyxcloud.placement.store.live.TemporaryStores;
 import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
 import io.cyxcloud.testkit.Seeds;
@@ -102,7 +104,7 @@ class ReplayedPartitionTest {
         properties.put(StreamsConfig.STATE_DIR_CONFIG, directory.resolve("live").toString());
         driver =
                 new TopologyTestDriver(
-                        PlacementTopology.build(served, LIMITS),
+                        PlacementTopology.build(served, LIMITS, SourceSeek.UNSUPPORTED, TemporaryStores::named),
                         properties,
                         Instant.ofEpochMilli(T0));
         streamEvents =

@@ -83,6 +83,8 @@ import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.query.EndOffsetSource;
 import io.cyxcloud.placement.query.QueryService;
 import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.runtime.SourceSeek;
+import io.cyxcloud.placement.store.live.TemporaryStores;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -130,7 +132,9 @@ class PlacementTopologyTest {
                         PlacementTopology.build(
                                 served,
                                 new FoldLimits(
-                                        MembershipLimits.DEFAULT, GARBAGE, 1, 1, ticks::add)),
+                                        MembershipLimits.DEFAULT, GARBAGE, 1, 1, ticks::add),
+                                SourceSeek.UNSUPPORTED,
+                                TemporaryStores::named),
                         properties,
                         Instant.ofEpochMilli(T0));
     }

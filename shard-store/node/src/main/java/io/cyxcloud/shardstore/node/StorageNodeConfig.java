@@ -46,24 +46,4 @@ public record StorageNodeConfig(
     List<NodeEndpoint> endpoints() {
         return relays.isEmpty() ? List.of(endpoint) : relays;
     }
-
-    /** Returns a configuration with one disk and the default limits. */
-    public static StorageNodeConfig of(
-            NodeId id,
-            NodeLocation location,
-            NodeEndpoint endpoint,
-            Path dataDir,
-            long capacityBytes,
-            TlsFiles tls) {
-        return new StorageNodeConfig(
-                id,
-                location,
-                endpoint,
-                "",
-                List.of(),
-                List.of(dataDir),
-                tls,
-                EngineConfig.ofCapacity(capacityBytes),
-                StorageNodeLimits.standard());
-    }
 }

@@ -18,8 +18,4 @@ public record ServerTransports(boolean quic, int datagramBytesMax) {
     public static ServerTransports both() {
         return new ServerTransports(true, DatagramSizes.LOOPBACK_BYTES);
     }
-
-    public static ServerTransports tcpOnly() {
-        return new ServerTransports(false, DatagramSizes.LOOPBACK_BYTES);
-    }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.shardstore.protocol.DatagramSizes;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.PeerRejection;
 import io.cyxcloud.shardstore.protocol.ShardException;
@@ -131,7 +132,7 @@ class CredentialsNetworkTest {
 
     @Test
     void fallsBackToTcpAndCachesTheChoice() throws Exception {
-        ShardServer server = server(ServerTransports.tcpOnly());
+        ShardServer server = server(new ServerTransports(false, DatagramSizes.LOOPBACK_BYTES));
         // This socket drops every datagram, as a firewall would.
         try (var silent = new DatagramSocket(endpoint.port(), InetAddress.getLoopbackAddress())) {
             assertThat(silent.isBound()).isTrue();

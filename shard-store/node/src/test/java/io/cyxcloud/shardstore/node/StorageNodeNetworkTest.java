@@ -12,10 +12,12 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.ShardClientConfig;
 import io.cyxcloud.shardstore.client.Transport;
 import io.cyxcloud.shardstore.client.TransportConfig;
+import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.protocol.LocalNodes;
 import io.cyxcloud.shardstore.protocol.NetThreads;
@@ -63,7 +65,7 @@ final class StorageNodeNetworkTest {
         TestAuthority authority = new TestAuthority(directory);
         NodeEndpoint at = freeEndpoint();
         StorageNodeConfig config =
-                StorageNodeConfig.of(
+                config(
                         ID,
                         new NodeLocation("dc1", "r1"),
                         at,
@@ -106,7 +108,7 @@ final class StorageNodeNetworkTest {
         TestAuthority authority = new TestAuthority(directory);
         NodeEndpoint at = freeEndpoint();
         StorageNodeConfig config =
-                StorageNodeConfig.of(
+                config(
                         ID,
                         new NodeLocation("dc1", "r1"),
                         at,
@@ -165,7 +167,7 @@ final class StorageNodeNetworkTest {
         TestAuthority authority = new TestAuthority(directory);
         NodeEndpoint at = freeEndpoint();
         StorageNodeConfig config =
-                StorageNodeConfig.of(
+                config(
                         ID,
                         new NodeLocation("dc1", "r1"),
                         at,
@@ -235,5 +237,25 @@ final class StorageNodeNetworkTest {
         byte[] bytes = new byte[buffer.readableBytes()];
         buffer.readBytes(bytes).release();
         return bytes;
+    }
+
+    /** Returns a configuration with one disk and the default limits. */
+    private static StorageNodeConfig config(
+            NodeId id,
+            NodeLocation location,
+            NodeEndpoint endpoint,
+            Path dataDir,
+            long capacityBytes,
+            TlsFiles tls) {
+        return new StorageNodeConfig(
+                id,
+                location,
+                endpoint,
+                "",
+                List.of(),
+                List.of(dataDir),
+                tls,
+                EngineConfig.ofCapacity(capacityBytes),
+                StorageNodeLimits.standard());
     }
 }

@@ -1,9 +1,6 @@
 package io.cyxcloud.placement.store.live;
 
-import io.cyxcloud.placement.store.BoundedRocksDb;
 import io.cyxcloud.placement.store.BytesStore;
-import io.cyxcloud.placement.store.RocksStore;
-import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.utils.Bytes;
@@ -50,18 +47,6 @@ public final class TaskStore implements BytesStore {
     private TaskStore(String name, Function<StateStoreContext, Lease> opener) {
         this.name = name;
         this.opener = opener;
-    }
-
-    /** Returns stores for a topology without brokers. They keep nothing when they close. */
-    public static KeyValueBytesStoreSupplier temporary(String name) {
-        return new Supplier(
-                name,
-                context -> {
-                    Path directory = context.stateDir().toPath().resolve(name);
-                    RocksStore rows = RocksStore.open(directory, BoundedRocksDb.BUDGET_BYTES_MIN);
-                    return new Lease(
-                            new OpenStore(rows, ChangelogPosition.START), OpenStore::close);
-                });
     }
 
     @Override
