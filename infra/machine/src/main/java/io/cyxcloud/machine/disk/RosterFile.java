@@ -15,11 +15,6 @@ public final class RosterFile {
         return CheckedJson.encode(roster);
     }
 
-    /** Throws {@link IOException} if the text is malformed or damaged. */
-    public static Roster decode(String text) throws IOException {
-        return CheckedJson.decode(text, Roster.class);
-    }
-
     /** Throws {@link IOException} if the file is missing or damaged. */
     public static Roster read(Path file) throws IOException {
         return CheckedJson.read(file, Roster.class);

@@ -9,9 +9,6 @@ import java.util.function.BiConsumer;
  * changelog has been truncated. Blocking and thread-safe.
  */
 public interface CheckpointSource {
-    /** For a log that is never truncated. */
-    CheckpointSource NONE = (_, _) -> List.of();
-
     /** The committed rows of one partition of a store. */
     interface Image {
         /** Returns the changelog offset at which the changes after this image begin. */

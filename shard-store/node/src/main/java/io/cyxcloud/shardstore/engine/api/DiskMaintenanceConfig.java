@@ -44,12 +44,7 @@ public record DiskMaintenanceConfig(
      * MiB/s.
      */
     public static DiskMaintenanceConfig standard() {
-        return ofScrubPeriod(Duration.ofDays(7));
-    }
-
-    /** Returns the defaults with the given scrub period. */
-    public static DiskMaintenanceConfig ofScrubPeriod(Duration scrubPeriod) {
-        return of(scrubPeriod, Duration.ofSeconds(5));
+        return of(Duration.ofDays(7), Duration.ofSeconds(5));
     }
 
     /** Returns the defaults with the given scrub and probe periods. */

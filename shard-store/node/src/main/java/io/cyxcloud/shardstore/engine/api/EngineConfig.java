@@ -2,7 +2,6 @@ package io.cyxcloud.shardstore.engine.api;
 
 import io.cyxcloud.shardstore.engine.log.RecordCodec;
 import io.cyxcloud.shardstore.protocol.ShardLimits;
-import java.time.Duration;
 
 /**
  * The limits of a shard engine.
@@ -73,11 +72,6 @@ public record EngineConfig(
      */
     public static EngineConfig ofCapacity(long capacityBytes) {
         return of(capacityBytes, DiskMaintenanceConfig.standard());
-    }
-
-    /** Returns the defaults, with every shard scrubbed once per {@code scrubPeriod}. */
-    public static EngineConfig ofCapacity(long capacityBytes, Duration scrubPeriod) {
-        return of(capacityBytes, DiskMaintenanceConfig.ofScrubPeriod(scrubPeriod));
     }
 
     /** Returns the defaults with the given maintenance settings. */
