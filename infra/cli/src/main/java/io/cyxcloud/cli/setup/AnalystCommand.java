@@ -5,9 +5,7 @@ import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.console.schemas.SchemaCatalog;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.machine.core.DiskEntry;
-import io.cyxcloud.machine.core.MachineEntry;
-import io.cyxcloud.machine.core.Roster;
+import io.cyxcloud.machine.log.LogReplicas;
 import io.cyxcloud.runtime.access.ClusterTls;
 import io.cyxcloud.runtime.access.LogPermissions;
 import io.cyxcloud.runtime.config.CyxConfig;
@@ -19,7 +17,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +82,7 @@ final class AnalystCommand implements Callable<Integer> {
                         : AuthorityAccess.in(absolute(dir));
         String bootstrap =
                 authority.server().isPresent()
-                        ? externalListeners(ServerOptions.admin(authority.server()).roster())
+                        ? LogReplicas.externalServers(ServerOptions.admin(authority.server()).roster())
                         : kafka.bootstrapServers();
         TlsFiles files = authority.issue(analyst, List.of(), output);
         PrintWriter out = spec.commandLine().getOut();
@@ -118,23 +115,6 @@ final class AnalystCommand implements Callable<Integer> {
 
     private static Path absolute(Path path) {
         return path.toAbsolutePath().normalize();
-    }
-
-    /** Only the cluster's own processes can resolve the names of the internal listeners. */
-    private static String externalListeners(Roster roster) {
-        List<String> listeners = new ArrayList<>();
-        for (MachineEntry machine : roster.members()) {
-            String host =
-                    machine.address().contains(":")
-                            ? "[" + machine.address() + "]"
-                            : machine.address();
-            for (DiskEntry disk : machine.memberDisks()) {
-                if (disk.logSlot() != DiskEntry.NO_LOG_SLOT) {
-                    listeners.add(host + ":" + machine.ports().logExternal(disk.logSlot()));
-                }
-            }
-        }
-        return String.join(",", listeners);
     }
 
     private static String librdkafka(TlsFiles files) {
