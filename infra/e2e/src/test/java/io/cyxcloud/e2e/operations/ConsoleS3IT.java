@@ -12,6 +12,7 @@ import io.cyxcloud.events.json.Json;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.runtime.config.sections.KeySection;
 import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.auth.core.RequestSigner;
 import io.cyxcloud.s3.auth.core.Session;
 import io.cyxcloud.s3.identity.SessionToken;
@@ -121,6 +122,8 @@ class ConsoleS3IT {
     void aLinkEndsWithItsTemporaryKey() throws Exception {
         objects.put("shared", "content".getBytes(UTF_8));
         RootCredentials root = cluster.root();
+        Credential rootKey =
+                Credential.root(root.accessKey(), root.secret(), RootCredentials.OWNER_ID, "root");
         String secret = "temporary";
         long expiresMs = (System.currentTimeMillis() / 1_000 + 900) * 1_000;
         String token =
@@ -135,7 +138,7 @@ class ConsoleS3IT {
                                 new SessionToken(
                                         secret,
                                         RootCredentials.OWNER_ID,
-                                        new Session("", "test", root.accessKey(), 0),
+                                        new Session("", "test", Session.sourceOf(rootKey), 0),
                                         expiresMs,
                                         ""));
         try (AdminClient admin =

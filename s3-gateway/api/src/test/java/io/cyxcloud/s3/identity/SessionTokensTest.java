@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SessionTokensTest {
     private static final Credential ROOT = Credential.root("ROOTKEY", "secret", "root-id", "root");
+    private static final String SOURCE = Session.sourceOf(ROOT);
     private static final String KEY = "TEMPORARYKEY";
     private static final long EXPIRES_MS = 1_000;
 
@@ -51,7 +52,7 @@ class SessionTokensTest {
 
     @Test
     void tokenDecryptsOnlyForItsAccessKey() {
-        SessionToken token = token("root-id", "", "ROOTKEY");
+        SessionToken token = token("root-id", "", SOURCE);
         String encrypted = tokens.encrypt(KEY, token);
         assertThat(tokens.decrypt(KEY, encrypted)).isEqualTo(token);
         assertRejected("InvalidToken", () -> tokens.decrypt("ANOTHERKEY", encrypted));
@@ -63,14 +64,15 @@ class SessionTokensTest {
 
     @Test
     void sessionInheritsFromSourceKeyWhileItExists() {
-        String encrypted = tokens.encrypt(KEY, token("root-id", "", "ROOTKEY"));
+        String encrypted = tokens.encrypt(KEY, token("root-id", "", SOURCE));
         Credential known = credentials.require(KEY, encrypted, EXPIRES_MS - 1);
         assertThat(known.root()).isTrue();
         assertThat(known.secretKey()).isEqualTo("s");
         assertRejected("InvalidAccessKeyId", () -> credentials.require(KEY, null, 0));
-        assertRejected("ExpiredToken", token("root-id", "", "ROOTKEY"), EXPIRES_MS);
+        assertRejected("ExpiredToken", token("root-id", "", SOURCE), EXPIRES_MS);
         assertRejected("InvalidToken", token("root-id", "", "GONE"), 0);
-        assertRejected("InvalidToken", token("another-id", "", "ROOTKEY"), 0);
-        assertRejected("InvalidToken", token("role-id", "no-such-role", "ROOTKEY"), 0);
+        assertRejected("InvalidToken", token("root-id", "", ROOT.accessKey()), 0);
+        assertRejected("InvalidToken", token("another-id", "", SOURCE), 0);
+        assertRejected("InvalidToken", token("role-id", "no-such-role", SOURCE), 0);
     }
 }

@@ -44,11 +44,9 @@ public record Session(String role, String name, String sourceKey, long issuedMs)
         return sourceKey.split("/", 2)[0];
     }
 
-    /**
-     * Returns whether this key created the session. Tokens of older versions have no fingerprint.
-     */
+    /** Returns whether this key created the session. */
     public boolean wasCreatedBy(Credential key) {
-        return sourceKey.equals(sourceOf(key)) || sourceKey.equals(key.accessKey());
+        return sourceKey.equals(sourceOf(key));
     }
 
     /** Returns whether the session was created with a long-term access key. */
