@@ -11,7 +11,6 @@ import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
 import io.cyxcloud.s3.http.Probes;
 import io.cyxcloud.s3.http.S3Server;
-import io.cyxcloud.s3.http.ServerLimits;
 import io.cyxcloud.s3.iam.IamApi;
 import io.cyxcloud.s3.iam.IamDirectory;
 import io.cyxcloud.s3.inventory.InventoryWriter;
@@ -88,20 +87,7 @@ public final class S3Gateway implements AutoCloseable {
                         new AccessKeyLimiter(
                                 config.requestsPerSecondMax(), config.requestsPerKeyMax()),
                         config.signatureV2());
-        ServerLimits limits =
-                new ServerLimits(
-                        config.headerBytesMax(),
-                        config.connectionsMax(),
-                        config.requestsInFlightMax(),
-                        config.headerTimeoutMs(),
-                        config.idleTimeoutMs(),
-                        config.bodyTimeoutMs(),
-                        GatewayConfig.BODY_PROGRESS_BYTES_MIN,
-                        config.queueTimeoutMs(),
-                        config.pauseTimeoutMs(),
-                        config.keepAliveAfterMs(),
-                        config.shutdownTimeoutMs());
-        return new S3Gateway(S3Server.start(config, limits, dispatcher, probes, listener), backend);
+        return new S3Gateway(S3Server.start(config, dispatcher, probes, listener), backend);
     }
 
     /** Returns the bound port. */

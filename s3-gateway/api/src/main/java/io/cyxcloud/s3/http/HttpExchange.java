@@ -2,6 +2,7 @@ package io.cyxcloud.s3.http;
 
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
 import io.cyxcloud.s3.protocol.core.Addressing.Resource;
 import io.cyxcloud.s3.protocol.core.ErrorDocument;
@@ -49,7 +50,7 @@ final class HttpExchange {
     private final HttpServerResponse response;
     private final Peer peer;
     private final VertxRequestBody body;
-    private final ServerLimits limits;
+    private final GatewayConfig config;
     private final AdmissionControl.Permit permit;
     private final String requestId;
     private final String hostId;
@@ -66,7 +67,7 @@ final class HttpExchange {
             HttpServerRequest request,
             Peer peer,
             VertxRequestBody body,
-            ServerLimits limits,
+            GatewayConfig config,
             AdmissionControl.Permit permit,
             ResponseIds ids,
             RequestListener listener) {
@@ -74,7 +75,7 @@ final class HttpExchange {
         this.response = request.response();
         this.peer = peer;
         this.body = body;
-        this.limits = limits;
+        this.config = config;
         this.permit = permit;
         this.requestId = ids.requestId();
         this.context = new RequestContext(requestId, this::keepAlive);
@@ -87,7 +88,7 @@ final class HttpExchange {
      * RejectedExecutionException, if the server has stopped.
      */
     void run(S3Dispatcher dispatcher) {
-        if (!permit.awaitAdmission(limits.queueTimeoutMs())) {
+        if (!permit.awaitAdmission(config.queueTimeoutMs())) {
             reject(S3Error.SLOW_DOWN.failure());
             return;
         }
@@ -122,17 +123,17 @@ final class HttpExchange {
             return ABORT_FLUSH_MS;
         }
         return sink != null && sink.isLarge()
-                ? Math.max(limits.idleTimeoutMs(), limits.pauseTimeoutMs())
-                : limits.idleTimeoutMs();
+                ? Math.max(config.idleTimeoutMs(), config.pauseTimeoutMs())
+                : config.idleTimeoutMs();
     }
 
     private void keepAlive(Map<String, String> headers) {
-        if (keepAlive == null && limits.keepAliveAfterMs() > 0) {
+        if (keepAlive == null && config.keepAliveAfterMs() > 0) {
             keepAlive =
                     KeepAlive.start(
                             response,
                             headers,
-                            limits.keepAliveAfterMs(),
+                            config.keepAliveAfterMs(),
                             () -> beginEarly(headers));
         }
     }
@@ -257,7 +258,7 @@ final class HttpExchange {
                 new ResponseSink(
                         response,
                         content.lengthBytes(),
-                        limits,
+                        config,
                         permit,
                         () -> {
                             begin(content.status(), content.headers());

@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.http;
 
+import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
 import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.S3Error;
@@ -37,7 +38,7 @@ final class ListenerVerticle extends VerticleBase {
             ProbeHandler probes,
             TrustedProxies proxies,
             ReportedClients consoles,
-            ServerLimits limits,
+            GatewayConfig config,
             ResponseIds ids,
             AdmissionControl admission,
             AtomicInteger connections,
@@ -62,8 +63,8 @@ final class ListenerVerticle extends VerticleBase {
                         .setCompressionSupported(false)
                         .setHandle100ContinueAutomatically(false)
                         .setHttp2ClearTextEnabled(false)
-                        .setMaxInitialLineLength(shared.limits().headerBytesMax())
-                        .setMaxHeaderSize(shared.limits().headerBytesMax())
+                        .setMaxInitialLineLength(shared.config().headerBytesMax())
+                        .setMaxHeaderSize(shared.config().headerBytesMax())
                         .setMaxChunkSize(ServerLimits.BODY_BUFFER_BYTES_MAX)
                         // Netty's flow controller can lose the event that a stream may resume
                         .setHttp2MultiplexImplementation(true)
@@ -73,7 +74,7 @@ final class ListenerVerticle extends VerticleBase {
                                 new Http2Settings()
                                         .setMaxConcurrentStreams(ServerLimits.HTTP2_STREAMS_MAX)
                                         .setInitialWindowSize(ServerLimits.HTTP2_WINDOW_BYTES)
-                                        .setMaxHeaderListSize(shared.limits().headerBytesMax()));
+                                        .setMaxHeaderListSize(shared.config().headerBytesMax()));
         if (tls != null) {
             tls.addTo(options);
         }
@@ -95,7 +96,7 @@ final class ListenerVerticle extends VerticleBase {
         HttpServer listening = server;
         return listening == null
                 ? Future.succeededFuture()
-                : listening.shutdown(Duration.ofMillis(shared.limits().shutdownTimeoutMs()));
+                : listening.shutdown(Duration.ofMillis(shared.config().shutdownTimeoutMs()));
     }
 
     /** Applies new TLS options to future connections. */
@@ -116,7 +117,7 @@ final class ListenerVerticle extends VerticleBase {
     }
 
     private void onConnection(HttpConnection connection) {
-        if (shared.connections().incrementAndGet() > shared.limits().connectionsMax()) {
+        if (shared.connections().incrementAndGet() > shared.config().connectionsMax()) {
             shared.connections().decrementAndGet();
             var _ = connection.close();
             return;
@@ -124,7 +125,7 @@ final class ListenerVerticle extends VerticleBase {
         BodyArrays.addTo(connection);
         ConnectionGuard guard = new ConnectionGuard(vertx, connection);
         guards.put(connection, guard);
-        guard.startTimer(shared.limits().headerTimeoutMs());
+        guard.startTimer(shared.config().headerTimeoutMs());
         connection.closeHandler(_ -> {
             guard.stop();
             guards.remove(connection);
@@ -140,7 +141,7 @@ final class ListenerVerticle extends VerticleBase {
                     shared.probes()
                             .respond(request, context)
                             .onComplete(
-                                    _ -> onHandled(connection, shared.limits().idleTimeoutMs()));
+                                    _ -> onHandled(connection, shared.config().idleTimeoutMs()));
             return;
         }
         if (request.headers().contains(ReportedClients.HEADER)
@@ -179,7 +180,7 @@ final class ListenerVerticle extends VerticleBase {
                 tooLong
                         ? S3Error.REQUEST_HEADER_SECTION_TOO_LARGE
                                 .failure()
-                                .with("MaxSizeAllowed", shared.limits().headerBytesMax())
+                                .with("MaxSizeAllowed", shared.config().headerBytesMax())
                         : S3Error.BAD_REQUEST.failure());
     }
 
@@ -197,14 +198,14 @@ final class ListenerVerticle extends VerticleBase {
             Consumer<HttpExchange> handler) {
         HttpConnection connection = request.connection();
         onStarted(connection);
-        VertxRequestBody body = new VertxRequestBody(request, context, shared.limits(), permit);
+        VertxRequestBody body = new VertxRequestBody(request, context, shared.config(), permit);
         HttpExchange exchange =
                 new HttpExchange(
                         request,
                         reportedClient(request)
                                 .orElseGet(() -> Peers.of(request, shared.proxies())),
                         body,
-                        shared.limits(),
+                        shared.config(),
                         permit,
                         shared.ids(),
                         shared.listener());

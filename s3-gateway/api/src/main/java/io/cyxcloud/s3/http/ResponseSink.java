@@ -1,6 +1,7 @@
 package io.cyxcloud.s3.http;
 
 import io.cyxcloud.ingest.api.BodySink;
+import io.cyxcloud.s3.config.GatewayConfig;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.http.HttpServerResponse;
@@ -51,13 +52,13 @@ final class ResponseSink implements BodySink {
     ResponseSink(
             HttpServerResponse response,
             long declaredBytes,
-            ServerLimits limits,
+            GatewayConfig config,
             AdmissionControl.Permit permit,
             Runnable writeHeaders) {
         this.response = response;
         this.declaredBytes = declaredBytes;
-        this.bodyTimeoutNs = TimeUnit.MILLISECONDS.toNanos(limits.bodyTimeoutMs());
-        this.pauseTimeoutNs = TimeUnit.MILLISECONDS.toNanos(limits.pauseTimeoutMs());
+        this.bodyTimeoutNs = TimeUnit.MILLISECONDS.toNanos(config.bodyTimeoutMs());
+        this.pauseTimeoutNs = TimeUnit.MILLISECONDS.toNanos(config.pauseTimeoutMs());
         this.permit = permit;
         this.writeHeaders = writeHeaders;
     }

@@ -26,19 +26,19 @@ public final class S3Server implements AutoCloseable {
     private static final int EVENT_LOOPS_MAX = 8;
 
     private final Vertx vertx;
-    private final ServerLimits limits;
+    private final GatewayConfig config;
     private final AdmissionControl admission;
     private final AtomicInteger connections;
     private final List<ListenerVerticle> listeners;
 
     private S3Server(
             Vertx vertx,
-            ServerLimits limits,
+            GatewayConfig config,
             AdmissionControl admission,
             AtomicInteger connections,
             List<ListenerVerticle> listeners) {
         this.vertx = vertx;
-        this.limits = limits;
+        this.config = config;
         this.admission = admission;
         this.connections = connections;
         this.listeners = listeners;
@@ -51,7 +51,6 @@ public final class S3Server implements AutoCloseable {
      */
     public static S3Server start(
             GatewayConfig config,
-            ServerLimits limits,
             S3Dispatcher dispatcher,
             Probes probes,
             RequestListener listener) {
@@ -64,7 +63,7 @@ public final class S3Server implements AutoCloseable {
                         new VertxOptions()
                                 .setEventLoopPoolSize(eventLoops)
                                 .setPreferNativeTransport(true));
-        AdmissionControl admission = new AdmissionControl(limits.requestsInFlightMax());
+        AdmissionControl admission = new AdmissionControl(config.requestsInFlightMax());
         AtomicInteger connections = new AtomicInteger();
         ListenerVerticle.Shared shared =
                 new ListenerVerticle.Shared(
@@ -72,7 +71,7 @@ public final class S3Server implements AutoCloseable {
                         new ProbeHandler(probes, config.addressing(), tls != null),
                         config.proxies(),
                         new ReportedClients(config.root().secretKey()),
-                        limits,
+                        config,
                         new ResponseIds(),
                         admission,
                         connections,
@@ -82,7 +81,7 @@ public final class S3Server implements AutoCloseable {
                 port == 0
                         ? SocketAddress.sharedRandomPort(1, host) // all event loops share one port
                         : SocketAddress.inetSocketAddress(port, host);
-        S3Server server = new S3Server(vertx, limits, admission, connections, listeners);
+        S3Server server = new S3Server(vertx, config, admission, connections, listeners);
         EndpointTls endpoint = tls == null ? null : server.tls(tls);
         try {
             vertx.deployVerticle(
@@ -130,7 +129,7 @@ public final class S3Server implements AutoCloseable {
     }
 
     public int requestsInFlightMax() {
-        return limits.requestsInFlightMax();
+        return config.requestsInFlightMax();
     }
 
     public int requestsQueued() {
@@ -153,7 +152,7 @@ public final class S3Server implements AutoCloseable {
             vertx.close()
                     .toCompletionStage()
                     .toCompletableFuture()
-                    .get(limits.shutdownTimeoutMs() + 5_000L, TimeUnit.MILLISECONDS);
+                    .get(config.shutdownTimeoutMs() + 5_000L, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("the S3 server did not stop cleanly", e);
         } catch (InterruptedException e) {

@@ -1,24 +1,7 @@
 package io.cyxcloud.s3.http;
 
-/**
- * The server's resource limits and timeouts. See {@link io.cyxcloud.s3.config.GatewayConfig} for
- * the fields of the same name.
- *
- * @param bodyProgressBytesMin the minimum number of body bytes that must arrive within {@code
- *     bodyTimeoutMs}
- */
-public record ServerLimits(
-        int headerBytesMax,
-        int connectionsMax,
-        int requestsInFlightMax,
-        int headerTimeoutMs,
-        int idleTimeoutMs,
-        int bodyTimeoutMs,
-        int bodyProgressBytesMin,
-        int queueTimeoutMs,
-        int pauseTimeoutMs,
-        int keepAliveAfterMs,
-        int shutdownTimeoutMs) {
+/** The server's fixed limits. {@link io.cyxcloud.s3.config.GatewayConfig} has the others. */
+final class ServerLimits {
     /** At most eight buffers of 64 KiB are queued between the event loop and the handler. */
     static final int BODY_BUFFERS_MAX = 8;
 
@@ -58,4 +41,6 @@ public record ServerLimits(
 
     /** The longest wait for the client's next bytes while draining. */
     static final int DISCARD_SILENCE_MS_MAX = 2_000;
+
+    private ServerLimits() {}
 }

@@ -1,6 +1,7 @@
 package io.cyxcloud.s3.http;
 
 import io.cyxcloud.s3.body.RequestBody;
+import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Context;
@@ -30,7 +31,6 @@ final class VertxRequestBody implements RequestBody {
 
     private final HttpServerRequest request;
     private final Context context;
-    private final ServerLimits limits;
     private final AdmissionControl.Permit permit;
     private final long lengthBytes;
     private final boolean expectsContinue;
@@ -54,14 +54,13 @@ final class VertxRequestBody implements RequestBody {
     VertxRequestBody(
             HttpServerRequest request,
             Context context,
-            ServerLimits limits,
+            GatewayConfig config,
             AdmissionControl.Permit permit) {
         this.request = request;
         this.context = context;
-        this.limits = limits;
         this.permit = permit;
         this.lengthBytes = contentLength(request);
-        this.timeoutMs = limits.bodyTimeoutMs();
+        this.timeoutMs = config.bodyTimeoutMs();
         // even for length 0: otherwise botocore mistakes the final response for the next request's
         this.expectsContinue =
                 request.version() != HttpVersion.HTTP_1_0 // which has no interim responses
@@ -273,7 +272,7 @@ final class VertxRequestBody implements RequestBody {
     private void recordProgress(int count) {
         readBytes += count;
         waitedBytes += count;
-        if (waitedBytes >= limits.bodyProgressBytesMin()) {
+        if (waitedBytes >= GatewayConfig.BODY_PROGRESS_BYTES_MIN) {
             waitedBytes = 0;
             waitedNs = 0;
             permit.setWaiting(false);
