@@ -206,7 +206,16 @@ groups:
           summary: "Lifecycle transitions on {{ $labels.instance }} keep failing"
           runbook: >-
             Objects stay in their old class, and in a versioned bucket they do not expire before they have moved. The
-            gateway's log gives the cause. Run `cyxcloud classes` to check that the target class fits the cluster.
+            worker's log gives the cause. Run `cyxcloud classes` to check that the target class fits the cluster.
+      - alert: CyxCloudNoWorker
+        expr: absent(cyxcloud_packer_versions_total)
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "No worker is running"
+          runbook: >-
+            No job runs, so small objects exist only in the log and purges cannot finish. Start a worker, or find out
+            why Prometheus cannot scrape it.
       - alert: CyxCloudPackerFailing
         expr: increase(cyxcloud_packer_failures_total[1h]) > 0
         for: 2h
@@ -215,7 +224,7 @@ groups:
           summary: "The background packer on {{ $labels.instance }} keeps failing"
           runbook: >-
             Until it succeeds, small objects exist only in the log, and purged objects remain in their packs. The
-            gateway's log gives the cause. Run `cyxcloud status` to check that enough disks accept shards.
+            worker's log gives the cause. Run `cyxcloud status` to check that enough disks accept shards.
       - alert: CyxCloudReplicationBehind
         expr: time() - max by (bucket) (cyxcloud_replication_recovery_point_seconds) > 900
         for: 1h

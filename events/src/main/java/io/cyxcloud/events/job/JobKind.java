@@ -11,16 +11,27 @@ public enum JobKind {
     /** Restores a time or a snapshot. It is the only kind of which a bucket can have several. */
     RESTORE,
     /** Concerns the whole cluster. */
-    REWRAP;
+    REWRAP,
+    /** Moves inline objects into packs, and rewrites packs. */
+    PACKING,
+    /** Moves versions to the storage classes of their lifecycle rules. */
+    TRANSITIONS,
+    /** Writes the inventory reports of all buckets. */
+    INVENTORY;
 
     /** Returns the id of a bucket's job. For an empty name, this is the prefix of all such ids. */
     public String id(String bucket) {
-        return name().toLowerCase(Locale.ROOT) + (this == REWRAP ? "" : "/" + bucket);
+        return name().toLowerCase(Locale.ROOT) + (this == REWRAP || isBuiltIn() ? "" : "/" + bucket);
+    }
+
+    /** Returns whether every cluster has one such job, which nobody starts, pauses or removes. */
+    public boolean isBuiltIn() {
+        return this == PACKING || this == TRANSITIONS || this == INVENTORY;
     }
 
     /** Returns whether such a job never ends, and runs until it is removed. */
     public boolean isContinuous() {
-        return this == REPLICATION || this == SCHEDULE;
+        return this == REPLICATION || this == SCHEDULE || isBuiltIn();
     }
 
     /** Returns whether the rate is in bytes per second. Otherwise it is in items per second. */

@@ -32,7 +32,7 @@ public final class ArchivedTopics {
                     Topics.SETTLEMENT_EVENTS,
                     Topics.AUDIT);
 
-    /** Small topics that billing, the packer and inventories fold from their first record. */
+    /** Small topics that billing folds from their first record. */
     private static final Set<Topic<?>> NEVER_EXPIRING =
             Set.of(
                     Topics.BUCKET_EVENTS,

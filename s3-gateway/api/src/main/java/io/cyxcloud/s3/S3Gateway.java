@@ -13,7 +13,6 @@ import io.cyxcloud.s3.http.Probes;
 import io.cyxcloud.s3.http.S3Server;
 import io.cyxcloud.s3.iam.IamApi;
 import io.cyxcloud.s3.iam.IamDirectory;
-import io.cyxcloud.s3.inventory.InventoryWriter;
 import io.cyxcloud.s3.logging.AccessLogObjectWriter;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.ReadThrough;
@@ -25,12 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class S3Gateway implements AutoCloseable {
     private final S3Server server;
     private final AccessLogObjectWriter logObjects;
-    private final InventoryWriter inventoryObjects;
 
     private S3Gateway(S3Server server, Backend backend) {
         this.server = server;
         this.logObjects = new AccessLogObjectWriter(backend);
-        this.inventoryObjects = new InventoryWriter(backend);
     }
 
     /**
@@ -98,11 +95,6 @@ public final class S3Gateway implements AutoCloseable {
     /** Returns the writer of server access log objects. */
     public AccessLogObjectWriter logObjects() {
         return logObjects;
-    }
-
-    /** Returns the writer of bucket inventories. */
-    public InventoryWriter inventoryObjects() {
-        return inventoryObjects;
     }
 
     /** Returns the number of requests being handled. */

@@ -6,15 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
-import io.cyxcloud.events.bucket.BucketEvent.BucketConfigured;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
 import io.cyxcloud.s3.inventory.InventoryWriter;
+import io.cyxcloud.s3.inventory.core.BucketInventories;
 import io.cyxcloud.s3.inventory.core.InventorySchedule;
 import io.cyxcloud.s3.inventory.core.InventorySchedule.DueReport;
 import io.cyxcloud.s3.protocol.core.Addressing;
@@ -38,7 +40,6 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.zip.GZIPInputStream;
 import org.apache.avro.file.DataFileStream;
@@ -251,17 +252,14 @@ class InventoryTest {
     }
 
     private DueReport due() {
-        InventorySchedule requested = new InventorySchedule();
-        requested.apply(
-                new BucketConfigured(
-                        command(),
-                        "stock",
-                        SOURCE,
-                        BucketSetting.INVENTORY,
-                        metadata.setting("stock", BucketSetting.INVENTORY).orElseThrow().document(),
-                        0,
-                        List.of()));
-        return Objects.requireNonNull(requested.next(System.currentTimeMillis()));
+        BucketInventories stored =
+                BucketInventories.decode(
+                        metadata.setting("stock", BucketSetting.INVENTORY).orElseThrow().document());
+        assertThat(metadata.buckets(new FindBuckets("", "", null, 9, InventorySchedule.INDEX_KEY)).rows())
+                .extracting(BucketRow::name)
+                .contains("stock");
+        return InventorySchedule.latest(SOURCE, "stock", stored, System.currentTimeMillis())
+                .getFirst();
     }
 
     private static String md5(byte[] bytes) throws Exception {

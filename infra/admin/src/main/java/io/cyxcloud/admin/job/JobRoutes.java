@@ -12,6 +12,7 @@ import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.job.JobSpec;
 import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.jobs.engine.BuiltInJob;
 import io.cyxcloud.jobs.engine.JobRun;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.migration.Migration;
@@ -117,7 +118,10 @@ public final class JobRoutes {
         JobSpec spec = job.spec();
         JobProgress progress = job.progress();
         long nowMs = System.currentTimeMillis();
-        boolean isIdle = spec.kind() == JobKind.SCHEDULE && !ScheduleJob.hasWork(job, nowMs);
+        boolean isIdle =
+                spec.kind().isBuiltIn()
+                        ? BuiltInJob.isIdle(job, nowMs)
+                        : spec.kind() == JobKind.SCHEDULE && !ScheduleJob.hasWork(job, nowMs);
         ObjectNode result = JobStore.cursor(job, ObjectNode.class).orElse(null);
         List<String> parts = new ArrayList<>(List.of(progress.summary(), progress.problem()));
         if (spec.kind() == JobKind.REPLICATION) {
@@ -252,7 +256,11 @@ public final class JobRoutes {
     }
 
     private JobRow controlled(JobRow job) {
-        if (!mayControl(visible(job))) {
+        if (visible(job).spec().kind().isBuiltIn()) {
+            throw AdminException.conflict(
+                    job.id() + " is built in, and cannot be paused, throttled or cancelled");
+        }
+        if (!mayControl(job)) {
             throw AdminException.denied("your policies do not allow you to change " + job.id());
         }
         return job;
@@ -264,7 +272,7 @@ public final class JobRoutes {
                     case MIGRATION -> "admin:ListMigrations";
                     case REPLICATION -> "admin:ListReplication";
                     case SCHEDULE -> "admin:ListSnapshots";
-                    case RESTORE, REWRAP -> JobApi.MANAGE_ALL;
+                    case RESTORE, REWRAP, PACKING, TRANSITIONS, INVENTORY -> JobApi.MANAGE_ALL;
                 };
         return isAllowed(action, job)
                 || mayControl(job)
@@ -282,6 +290,7 @@ public final class JobRoutes {
             case REWRAP ->
                     isAllowed("admin:RewrapEncryptionKey", job)
                             || isAllowed(JobApi.MANAGE_ALL, job);
+            case PACKING, TRANSITIONS, INVENTORY -> false;
         };
     }
 

@@ -20,6 +20,9 @@ const KINDS = {
   SCHEDULE: {continuous: true},
   RESTORE,
   REWRAP: {},
+  PACKING: {builtIn: true},
+  TRANSITIONS: {builtIn: true},
+  INVENTORY: {builtIn: true},
 };
 
 function state(job) {
@@ -56,9 +59,10 @@ const stop = ({id, description, kind}) =>
 function controls(job) {
   const kind = KINDS[job.kind];
   const paused = job.state === 'PAUSED';
+  const isControllable = !kind?.builtIn && (paused || job.state === 'RUNNING');
   const control = (label, work) => button(label, work, {'aria-label': `${label} ${job.id}`});
   return actions(
-    (paused || job.state === 'RUNNING') && [
+    isControllable && [
       kind && control(paused ? 'Resume' : 'Pause', () => update(job, {paused: !paused})),
       kind && job.kind !== 'SCHEDULE' && control('Limit', () => limit(job, kind.inBytes)),
       !kind?.continuous && control('Stop', () => stop(job)),

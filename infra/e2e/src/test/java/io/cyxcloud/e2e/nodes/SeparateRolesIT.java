@@ -47,6 +47,7 @@ class SeparateRolesIT {
                                 RegionScenario.SETTING);
                 RegionScenario region = new RegionScenario(cluster);
                 TestBucketClient objects = new TestBucketClient(cluster, BUCKET)) {
+            cluster.start("worker");
             objects.createBucket();
             objects.put("audited", 1 << 20);
             new AuditScenario(cluster, BUCKET).run(objects);
@@ -58,6 +59,7 @@ class SeparateRolesIT {
             assertDrainedNodeIsUnused(cluster, objects);
             region.assertShardsStayInRegion(new ChunkEventLog(cluster));
             region.assertMergedPacksStayInRegion(cluster);
+            cluster.stop("worker");
             assertEmptyLogServesNothing(cluster, directory.resolve("export").toString());
             assertBrokerKeepsPartitionsOfLostControllerLog(cluster);
         }

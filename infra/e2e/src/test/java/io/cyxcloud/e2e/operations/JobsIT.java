@@ -25,13 +25,17 @@ import io.cyxcloud.events.job.JobProgress;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.ingest.keys.KeySet;
 import io.cyxcloud.jobs.copy.ParallelKeys;
 import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
+import io.cyxcloud.jobs.engine.BuiltInJob;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.migration.Migration;
 import io.cyxcloud.jobs.replication.ReplicationProgress;
+import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.jobs.snapshot.SnapshotSchedule;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.context.CloseableStack;
@@ -43,6 +47,7 @@ import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.SeparateRoles;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
@@ -65,6 +70,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs one job of each kind in a cluster without a console. Their first worker is killed, the
  * second is paused, and the third finishes them. The jobs share these faults, because each takeover
  * waits for a lease. A server is the other store.
+ *
+ * <p>Built-in jobs have no rate. The first two workers store GLACIER in a class that does not fit
+ * the cluster, so they cannot finish packing and transitions. The owner of the inventory job keeps
+ * it for some minutes after each report.
  */
 @Tag("faults")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -75,6 +84,8 @@ class JobsIT {
             IntStream.range(100, 220).mapToObj(i -> "k" + i).toList();
 
     private static final int BYTE_RATE = 256 << 10;
+    private static final String PACK_NOW = "ingest.packAfter=0s";
+    private static final String UNFIT_CLASS = "gateway.storageClasses=GLACIER=GEO";
     private static final String SECRET = "a-chosen-secret";
 
     private final CloseableStack opened = new CloseableStack();
@@ -110,27 +121,31 @@ class JobsIT {
         other = opened.add(AdminSession.open(second));
         for (JobKind kind : JobKind.values()) {
             ids.put(kind, start(kind, bucket(kind)));
-            if (kind != JobKind.SCHEDULE) {
+            if (hasRate(kind)) {
                 command("throttle", id(kind), kind.copiesBytes() ? "256KiB" : "1");
             }
         }
 
-        cluster.startProcess("worker");
+        cluster.startProcess("worker", PACK_NOW, UNFIT_CLASS);
         awaitOwner("worker#");
         for (JobKind kind : JobKind.values()) {
             eventually(() -> assertThat(hasAdvanced(kind)).as("%s", kind).isTrue());
         }
         cluster.stop("worker");
-        interruptSchedule();
+        interruptShortSteps("after-kill");
 
-        former = cluster.startProcess("worker-2");
+        former = cluster.startProcess("worker-2", PACK_NOW, UNFIT_CLASS);
         awaitOwner("worker-2#");
         Shell.signal("STOP", former.handle());
-        interruptSchedule();
+        interruptShortSteps("after-pause");
 
-        cluster.startProcess("worker");
-        ids.values().forEach(id -> command("throttle", id, "0"));
-        eventually(() -> assertThat(List.of(JobKind.values())).allSatisfy(this::assertComplete));
+        cluster.startProcess("worker", PACK_NOW);
+        Stream.of(JobKind.values())
+                .filter(JobsIT::hasRate)
+                .forEach(kind -> command("throttle", id(kind), "0"));
+        for (JobKind kind : JobKind.values()) {
+            eventually(() -> assertComplete(kind));
+        }
         for (JobKind kind : JobKind.values()) {
             destination(kind).delete(bucket(kind), KEYS.getLast());
         }
@@ -148,7 +163,9 @@ class JobsIT {
         former.await(() -> former.output().contains("the job " + id(kind)));
         assertComplete(kind);
         assertThat(job(kind).lease().epoch()).isGreaterThanOrEqualTo(3);
-        assertThat(job(kind).lease().owner()).doesNotContain("worker-2");
+        if (kind != JobKind.PACKING) { // Any worker may take that job for new work.
+            assertThat(job(kind).lease().owner()).doesNotContain("worker-2");
+        }
         assertThatThrownBy(() -> destination(kind).get(bucket(kind), KEYS.getLast()))
                 .hasMessageContaining("NoSuchKey");
         switch (kind) {
@@ -198,8 +215,12 @@ class JobsIT {
                             .extracting(ListedKeyVersion::key)
                             .filteredOn(key -> !key.equals(KEYS.getLast()))
                             .isEqualTo(KEYS.subList(0, KEYS.size() - 1));
+            case PACKING, TRANSITIONS ->
+                    assertThat(own.get(bucket(kind), KEYS.getFirst())).isEqualTo(KEYS.getFirst());
+            case INVENTORY ->
+                    assertThat(job(kind).progress().problem()).isEmpty();
         }
-        if (kind != JobKind.SCHEDULE) {
+        if (hasRate(kind)) {
             ParallelKeys.forEach(
                     KEYS.subList(0, KEYS.size() - 1),
                     key ->
@@ -234,6 +255,16 @@ class JobsIT {
         assertThat(command("resume", id)).doesNotContain("paused");
     }
 
+    @Test
+    void builtInJobsAreListedButCannotBeStopped() {
+        assertThat(command()).contains("packing: ", "transitions: ", "inventory: ");
+        String id = id(JobKind.PACKING);
+        assertThatThrownBy(() -> own.admin().call(JobApi.UPDATE, new JobApi.JobUpdate(id, true, null)))
+                .hasMessageContaining("built in");
+        assertThatThrownBy(() -> own.admin().call(JobApi.CANCEL, new JobApi.JobId(id)))
+                .hasMessageContaining("built in");
+    }
+
     /** Prepares a job's bucket, starts it, and returns its id. */
     private String start(JobKind kind, String bucket) throws Exception {
         own.put(bucket, "", "");
@@ -242,7 +273,7 @@ class JobsIT {
             own.setVersioning(bucket, "Enabled");
             other.setVersioning(bucket, "Enabled");
         }
-        if (kind != JobKind.SCHEDULE) {
+        if (hasRate(kind)) {
             ParallelKeys.forEach(
                     KEYS,
                     key ->
@@ -276,7 +307,49 @@ class JobsIT {
                 admin.call(KeyApi.ROTATE, new KeyApi.Rotation(KeySet.MASTER, 0, true));
                 yield admin.call(KeyApi.REWRAP, new None()).id();
             }
+            case PACKING -> {
+                own.s3()
+                        .call(
+                                S3Request.of("PUT", bucket, KEYS.getFirst())
+                                        .withHeaders(Map.of("x-amz-storage-class", "GLACIER")),
+                                KEYS.getFirst().getBytes(StandardCharsets.UTF_8));
+                yield kind.id(bucket);
+            }
+            case TRANSITIONS -> {
+                own.put(bucket, KEYS.getFirst(), KEYS.getFirst());
+                own.set(
+                        bucket,
+                        "",
+                        "lifecycle",
+                        """
+                        <LifecycleConfiguration><Rule><Status>Enabled</Status>
+                        <Filter><ObjectSizeGreaterThan>1</ObjectSizeGreaterThan></Filter>
+                        <Transition><Date>2020-01-01T00:00:00Z</Date>
+                        <StorageClass>GLACIER</StorageClass></Transition></Rule></LifecycleConfiguration>
+                        """);
+                yield kind.id(bucket);
+            }
+            case INVENTORY -> {
+                addInventory("first");
+                yield kind.id(bucket);
+            }
         };
+    }
+
+    private void addInventory(String id) throws IOException {
+        String bucket = bucket(JobKind.INVENTORY);
+        own.s3()
+                .call(
+                        S3Request.of("PUT", bucket, "").with("inventory", "").with("id", id),
+                        """
+                        <InventoryConfiguration><Id>%s</Id><IsEnabled>true</IsEnabled>
+                        <Destination><S3BucketDestination><Bucket>arn:aws:s3:::%s</Bucket>
+                        <Format>CSV</Format></S3BucketDestination></Destination>
+                        <IncludedObjectVersions>Current</IncludedObjectVersions>
+                        <Schedule><Frequency>Weekly</Frequency></Schedule></InventoryConfiguration>
+                        """
+                                .formatted(id, bucket)
+                                .getBytes(StandardCharsets.UTF_8));
     }
 
     /** Restores as a user, and again with a key that has since been replaced. */
@@ -299,9 +372,17 @@ class JobsIT {
         return service.call(user(SECRET), HistoryApi.RESTORE, () -> request).id();
     }
 
-    /** A schedule's step is too short to hit, so this undoes the save that follows it. */
-    private void interruptSchedule() {
-        store.update(id(JobKind.SCHEDULE), job -> job.withProgress(JobProgress.startingAt("")));
+    /**
+     * The steps of schedules and built-in jobs are too short to hit, so this undoes the save that
+     * follows them. It also leaves a report to the next owner.
+     */
+    private void interruptShortSteps(String report) throws IOException {
+        for (JobKind kind : JobKind.values()) {
+            if (!hasRate(kind)) {
+                store.update(id(kind), job -> job.withProgress(JobProgress.startingAt("")));
+            }
+        }
+        addInventory(report);
     }
 
     private void awaitOwner(String worker) {
@@ -313,8 +394,9 @@ class JobsIT {
                                         && job.progress().problem().isEmpty()));
     }
 
-    private void assertComplete(JobKind kind) {
+    private void assertComplete(JobKind kind) throws IOException {
         JobRow job = job(kind);
+        long reportCount = kind == JobKind.INVENTORY ? reportCount() : 0;
         assertThat(job)
                 .matches(_ ->
                         switch (kind) {
@@ -328,7 +410,30 @@ class JobsIT {
                                     job.state() == JobState.FINISHED
                                             && job.progress().summary().endsWith(" 0 skipped");
                             case REWRAP -> job.state() == JobState.FINISHED;
+                            case PACKING -> firstVersion(kind).body() instanceof ObjectBody.Packed;
+                            case TRANSITIONS ->
+                                    firstVersion(kind).attributes().storageClass().equals("GLACIER");
+                            case INVENTORY -> reportCount == 3;
                         });
+    }
+
+    private ObjectVersion firstVersion(JobKind kind) {
+        BucketId bucket = store.metadata().bucket(bucket(kind)).orElseThrow().bucket();
+        return store.metadata().object(bucket, KEYS.getFirst()).orElseThrow().version();
+    }
+
+    /** Counts the configurations that have a complete report. */
+    private long reportCount() throws IOException {
+        return own.versions(bucket(JobKind.INVENTORY)).stream()
+                .map(ListedKeyVersion::key)
+                .filter(key -> key.endsWith("manifest.checksum"))
+                .map(key -> key.split("/", 3)[1])
+                .distinct()
+                .count();
+    }
+
+    private static boolean hasRate(JobKind kind) {
+        return kind != JobKind.SCHEDULE && !kind.isBuiltIn();
     }
 
     private static Caller user(String secret) {
@@ -375,7 +480,8 @@ class JobsIT {
         JobProgress progress = job(kind).progress();
         return switch (kind) {
             case MIGRATION, REPLICATION -> !destination(kind).versions(bucket(kind)).isEmpty();
-            case SCHEDULE, RESTORE -> progress.count() > 0;
+            case SCHEDULE, RESTORE, INVENTORY -> progress.count() > 0;
+            case PACKING, TRANSITIONS -> BuiltInJob.Position.of(job(kind)).restMs() > 0;
             case REWRAP -> progress.summary().matches(".* [1-9] secrets.*");
         };
     }

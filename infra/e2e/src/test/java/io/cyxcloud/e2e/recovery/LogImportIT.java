@@ -83,7 +83,7 @@ class LogImportIT {
                         1,
                         first,
                         List.of(new StateRow(bytes("row"), bytes("value"))),
-                        Map.of("cyx-packer", Map.of(events, List.of(8L, -1L))));
+                        Map.of("cyx-reader", Map.of(events, List.of(8L, -1L))));
 
         assertThat(restore(root()).recoveryPointMs()).isEqualTo(2);
 
@@ -105,7 +105,7 @@ class LogImportIT {
                 .isEqualTo(new IntegrityState(7, false, null));
         try (Admin admin = Admin.create(broker.access().with(Map.of()))) {
             assertThat(
-                            admin.listConsumerGroupOffsets("cyx-packer")
+                            admin.listConsumerGroupOffsets("cyx-reader")
                                     .partitionsToOffsetAndMetadata()
                                     .get())
                     .containsOnly(

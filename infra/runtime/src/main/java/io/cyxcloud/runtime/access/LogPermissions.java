@@ -76,23 +76,22 @@ public final class LogPermissions {
                             .any(CLUSTER, IDEMPOTENT_WRITE);
             case GATEWAY ->
                     client().read(Topics.CLUSTER_MAP, Topics.LOG_INTEGRITY, Topics.ACCESS_LOG)
-                            .read(Topics.BUCKET_EVENTS, Topics.IDENTITY_EVENTS)
+                            .read(Topics.IDENTITY_EVENTS)
                             // A read as of a log position looks up that command's timestamp.
                             .read(Topics.OBJECT_COMMANDS)
                             .write(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS)
                             .write(Topics.IDENTITY_COMMANDS, Topics.MEMBERSHIP_COMMANDS)
                             .write(Topics.PLACEMENTS, Topics.SHARD_EVENTS, Topics.ACCESS_LOG)
                             .write(Topics.AUDIT)
-                            .add(GROUP, Scope.EXACT, "cyx-packer", READ)
                             .add(GROUP, Scope.EXACT, "cyx-bucket-logs", READ)
                             // DESCRIBE reads the brokers' free disk space.
                             .any(CLUSTER, IDEMPOTENT_WRITE, DESCRIBE);
-            // A rewrap changes secrets, and writes backup files again.
+            // A rewrap changes secrets, and writes backup files again. Packing checks free space.
             case WORKER ->
                     client().read(Topics.CLUSTER_MAP, Topics.LOG_INTEGRITY, Topics.IDENTITY_EVENTS)
                             .write(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS)
                             .write(Topics.IDENTITY_COMMANDS, Topics.PLACEMENTS, Topics.SHARD_EVENTS)
-                            .any(CLUSTER, IDEMPOTENT_WRITE);
+                            .any(CLUSTER, IDEMPOTENT_WRITE, DESCRIBE);
             case REPAIR ->
                     client().read(Topics.CLUSTER_MAP, Topics.HEARTBEATS)
                             .read(Topics.PLACEMENTS, Topics.CHUNK_EVENTS)

@@ -338,7 +338,7 @@ public record CyxConfig(
                     @Default("web.localhost")
                     List<String> websiteDomains,
             @Doc(
-                            "the class that stores each of S3's storage classes, such as GLACIER=LOCAL, the same on all gateways; unlisted ones are stored as STANDARD")
+                            "the class that stores each of S3's storage classes, such as GLACIER=LOCAL, the same on all gateways and workers; unlisted ones are stored as STANDARD")
                     @Default("")
                     Map<String, String> storageClasses,
             @Doc(
@@ -479,7 +479,7 @@ public record CyxConfig(
                     @Default("10s")
                     @Internal
                     Duration packAfter,
-            @Doc("how often the background packer looks for objects and packs to rewrite")
+            @Doc("how often workers look for objects to pack and for due inventory reports")
                     @Default("15s")
                     @Internal
                     Duration packEvery,

@@ -2,7 +2,6 @@ package io.cyxcloud.server.metrics;
 
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.ingest.DataPath;
-import io.cyxcloud.jobs.packing.PackerCounts;
 import io.cyxcloud.runtime.metrics.MeterFamily;
 import io.cyxcloud.runtime.metrics.MeterGroup;
 import io.cyxcloud.runtime.metrics.Metric;
@@ -56,20 +55,6 @@ public final class GatewayMeters implements RequestListener {
     /** Registers the gauge of free chunk buffer memory. */
     public static void watch(MeterGroup group, DataPath path) {
         group.gauge(Metric.S3_MEMORY_FREE_BYTES, path::freeBytes);
-    }
-
-    /** Registers the counters of lifecycle transitions. */
-    public static void watchTransitions(MeterGroup group, PackerCounts counts) {
-        group.functionCounter(Metric.TRANSITION_VERSIONS, counts.versions()::sum);
-        group.functionCounter(Metric.TRANSITION_WRITTEN_BYTES, counts.bytes()::sum);
-        group.functionCounter(Metric.TRANSITION_FAILURES, counts.failures()::sum);
-    }
-
-    /** Registers the counters of the background packer. */
-    public static void watch(MeterGroup group, PackerCounts counts) {
-        group.functionCounter(Metric.PACKER_VERSIONS, counts.versions()::sum);
-        group.functionCounter(Metric.PACKER_WRITTEN_BYTES, counts.bytes()::sum);
-        group.functionCounter(Metric.PACKER_FAILURES, counts.failures()::sum);
     }
 
     @Override

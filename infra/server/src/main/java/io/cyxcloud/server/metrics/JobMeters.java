@@ -3,6 +3,7 @@ package io.cyxcloud.server.metrics;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.migration.core.MigrationTotals;
+import io.cyxcloud.jobs.packing.PackerCounts;
 import io.cyxcloud.jobs.replication.ReplicationProgress;
 import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.runtime.metrics.MeterGroup;
@@ -17,8 +18,8 @@ import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The metrics of a worker. It counts its own migrations, and reports the replication and snapshots
- * of all buckets. Thread-safe.
+ * The metrics of a worker. It counts its own migrations, packing and transitions, and reports the
+ * replication and snapshots of all buckets. Thread-safe.
  */
 public final class JobMeters {
     private static final Duration PERIOD = Duration.ofSeconds(5);
@@ -35,6 +36,8 @@ public final class JobMeters {
 
     private final Map<Metric, MultiGauge> gauges = new EnumMap<>(Metric.class);
 
+    private final PackerCounts packed = new PackerCounts();
+    private final PackerCounts transitioned = new PackerCounts();
     private final JobStore store;
     private final Counter versions;
     private final Counter bytes;
@@ -51,6 +54,20 @@ public final class JobMeters {
         group.gauge(Metric.SNAPSHOTS, () -> latest.snapshotCount());
         group.gauge(Metric.FORKS, () -> latest.forkCount());
         group.gauge(Metric.SNAPSHOT_SCHEDULES_FAILING, () -> failingCount);
+        group.functionCounter(Metric.PACKER_VERSIONS, packed.versions()::sum);
+        group.functionCounter(Metric.PACKER_WRITTEN_BYTES, packed.bytes()::sum);
+        group.functionCounter(Metric.PACKER_FAILURES, packed.failures()::sum);
+        group.functionCounter(Metric.TRANSITION_VERSIONS, transitioned.versions()::sum);
+        group.functionCounter(Metric.TRANSITION_WRITTEN_BYTES, transitioned.bytes()::sum);
+        group.functionCounter(Metric.TRANSITION_FAILURES, transitioned.failures()::sum);
+    }
+
+    public PackerCounts packed() {
+        return packed;
+    }
+
+    public PackerCounts transitioned() {
+        return transitioned;
     }
 
     public void add(MigrationTotals increase) {

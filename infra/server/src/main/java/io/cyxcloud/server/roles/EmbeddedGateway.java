@@ -13,7 +13,7 @@ import java.net.URI;
 /**
  * A gateway private to this process. It listens on loopback, accepts a root key generated for it,
  * and exchanges shards directly with the nodes. It leaves shared background work, such as bucket
- * log and inventory delivery, to the cluster's gateways.
+ * log delivery, to the cluster's gateways.
  */
 public final class EmbeddedGateway implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";

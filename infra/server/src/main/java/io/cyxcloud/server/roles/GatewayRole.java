@@ -14,15 +14,9 @@ import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.ingest.shards.DataPathLog;
-import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.warmup.KernelWarmup;
-import io.cyxcloud.jobs.engine.GatewayElection;
 import io.cyxcloud.jobs.engine.JobSecrets;
-import io.cyxcloud.jobs.inventory.InventoryDelivery;
 import io.cyxcloud.jobs.migration.ReadThroughSources;
-import io.cyxcloud.jobs.packing.BackgroundPacker;
-import io.cyxcloud.jobs.packing.PackerConfig;
-import io.cyxcloud.jobs.packing.PackerCounts;
 import io.cyxcloud.jobs.s3client.http.OwnGateway;
 import io.cyxcloud.machine.log.BrokerDiskGate;
 import io.cyxcloud.placement.api.Metadata;
@@ -61,7 +55,6 @@ import io.cyxcloud.s3.proxy.TrustedProxies;
 import io.cyxcloud.s3.request.RequestListener;
 import io.cyxcloud.server.metrics.GatewayMeters;
 import io.cyxcloud.shardstore.client.ShardClient;
-import io.cyxcloud.shardstore.client.ShardClientConfig;
 import io.cyxcloud.shardstore.client.Transport;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -74,7 +67,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,9 +84,6 @@ final class GatewayRole {
     /** Longer than a failover of the log. */
     private static final Duration LOG_STALL_MAX = Duration.ofSeconds(10);
 
-    /** Applies only to the short lifecycle days of tests. Otherwise transitions run hourly. */
-    private static final long TRANSITION_PAUSE_MS_MIN = 1_000;
-
     private record Listening(S3Gateway gateway, DataPath path, BrokerDiskGate gate) {}
 
     private GatewayRole() {}
@@ -106,7 +95,6 @@ final class GatewayRole {
         if (warmsUp) {
             KernelWarmup.start();
         }
-        PackerConfig packer = packer(config);
         CloseableStack parts = new CloseableStack();
         try {
             Listening started =
@@ -128,25 +116,6 @@ final class GatewayRole {
                 awaitKernels();
             }
             Metadata metadata = context.metadata(config);
-            PackerCounts packed = new PackerCounts();
-            GatewayMeters.watch(parts.add(context.meters()), packed);
-            PackerCounts transitioned = new PackerCounts();
-            GatewayMeters.watchTransitions(parts.add(context.meters()), transitioned);
-            ShardClient yielding =
-                    parts.add(NetSection.client(config, context, ShardClientConfig.background()));
-            DataPath background = started.path().over(ShardTransport.of(yielding));
-            Supplier<List<GatewayElection.Task>> tasks =
-                    () ->
-                            List.of(
-                                    new BackgroundPacker(
-                                            packer,
-                                            metadata,
-                                            background.packs(),
-                                            background.copier(),
-                                            packed,
-                                            transitioned),
-                                    new InventoryDelivery(listening.inventoryObjects()));
-            parts.add(new GatewayElection(context.history(), tasks));
             parts.add(
                     context.healthChecks()
                             .register(
@@ -445,33 +414,11 @@ final class GatewayRole {
                 config.gateway().strictRegion());
     }
 
-    private static StorageClasses classes(CyxConfig config) {
+    static StorageClasses classes(CyxConfig config) {
         try {
             return StorageClasses.of(config.gateway().storageClasses());
         } catch (IllegalArgumentException e) {
             throw new OperatorException("gateway.storageClasses: " + e.getMessage(), e);
-        }
-    }
-
-    private static PackerConfig packer(CyxConfig config) {
-        CyxConfig.Ingest ingest = config.ingest();
-        Regions regions = regions(config);
-        StorageClasses classes = classes(config);
-        int packBytes = PackerConfig.packBytes(IngestSection.bytesInFlightMax(ingest));
-        try {
-            return new PackerConfig(
-                    ingest.packAfter(),
-                    ingest.packEvery(),
-                    config.log().retention().dividedBy(2),
-                    Duration.ofMillis(
-                            Math.max(
-                                    config.metadata().lifecycleDay().toMillis() / 24,
-                                    TRANSITION_PAUSE_MS_MIN)),
-                    packBytes,
-                    regions,
-                    classes);
-        } catch (IllegalArgumentException e) {
-            throw new OperatorException("ingest: " + e.getMessage(), e);
         }
     }
 
@@ -515,7 +462,7 @@ final class GatewayRole {
                 : ChunkSizing.Adaptive.DEFAULT;
     }
 
-    private static IngestConfig ingest(CyxConfig.Ingest config) {
+    static IngestConfig ingest(CyxConfig.Ingest config) {
         IngestConfig defaults = IngestConfig.DEFAULT;
         try {
             return new IngestConfig(

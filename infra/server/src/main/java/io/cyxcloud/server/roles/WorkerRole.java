@@ -4,11 +4,15 @@ import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.history.RestoreJob;
 import io.cyxcloud.admin.keys.KeyRewrap;
 import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.jobs.engine.BuiltInJob;
 import io.cyxcloud.jobs.engine.JobEngine;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.engine.JobType;
 import io.cyxcloud.jobs.engine.PollLoop;
+import io.cyxcloud.jobs.inventory.InventoryDelivery;
 import io.cyxcloud.jobs.migration.MigrationJob;
+import io.cyxcloud.jobs.packing.BackgroundPacker;
+import io.cyxcloud.jobs.packing.PackerConfig;
 import io.cyxcloud.jobs.replication.BucketReplication;
 import io.cyxcloud.jobs.replication.ReplicationProgress;
 import io.cyxcloud.jobs.s3client.http.OwnGateway;
@@ -19,15 +23,21 @@ import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.sections.ConsoleSection;
+import io.cyxcloud.runtime.config.sections.IngestSection;
 import io.cyxcloud.runtime.config.sections.TlsSection;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
-import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.s3.protocol.core.Regions;
+import io.cyxcloud.s3.protocol.core.StorageClasses;
 import io.cyxcloud.server.metrics.JobMeters;
 import io.cyxcloud.shardstore.protocol.PeerTls;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -43,12 +53,14 @@ final class WorkerRole {
 
     private static final Duration SWEEP_PERIOD = Duration.ofMinutes(1);
 
+    /** Applies only to the short lifecycle days of tests. Otherwise transitions run hourly. */
+    private static final long TRANSITION_PAUSE_MS_MIN = 1_000;
+
     private WorkerRole() {}
 
     static AutoCloseable start(CyxConfig config, ProcessContext context)
             throws IOException, InterruptedException {
         // Rejects invalid settings now, not in the first job.
-        var _ = RootCredentials.read(config.gateway().credentials());
         var _ = ConsoleSection.gateway(config);
         CloseableStack parts = new CloseableStack();
         try {
@@ -56,12 +68,17 @@ final class WorkerRole {
             Metadata metadata = cluster.metadata();
             JobMeters meters = new JobMeters(parts.add(context.meters()), new JobStore(metadata));
             String name = PeerTls.self(TlsSection.files(config.tls())).name();
+            WorkerStorage storage = parts.add(new WorkerStorage(config, context));
+            Map<JobKind, JobType> types = new EnumMap<>(JobKind.class);
+            for (JobKind kind : JobKind.values()) {
+                types.put(kind, type(kind, cluster, storage, meters));
+            }
             JobEngine engine =
                     parts.add(
                             new JobEngine(
                                     metadata,
                                     name,
-                                    kind -> type(kind, cluster, metadata, meters),
+                                    kind -> Objects.requireNonNull(types.get(kind)),
                                     System::nanoTime));
             parts.add(new PollLoop("jobs", engine::poll));
             parts.add(new PollLoop("job metrics", meters::refresh));
@@ -75,7 +92,12 @@ final class WorkerRole {
     }
 
     private static JobType type(
-            JobKind kind, AdminCluster cluster, Metadata metadata, JobMeters meters) {
+            JobKind kind, AdminCluster cluster, WorkerStorage storage, JobMeters meters)
+            throws IOException, InterruptedException {
+        Metadata metadata = cluster.metadata();
+        InstantSource clock = InstantSource.system();
+        PackerConfig packing = packer(cluster.config());
+        BackgroundPacker packer = new BackgroundPacker(packing, storage::path);
         Supplier<RawS3Client> gateway = () -> OwnGateway.open(cluster.config());
         return switch (kind) {
             case MIGRATION ->
@@ -95,10 +117,47 @@ final class WorkerRole {
             case SCHEDULE ->
                     JobType.continuous(
                             job -> ScheduleJob.hasWork(job, System.currentTimeMillis()),
-                            run -> new ScheduleJob(run, InstantSource.system()));
+                            run -> new ScheduleJob(run, clock));
             case RESTORE -> JobType.finite(RESTORES_MAX, run -> RestoreJob.open(cluster, run));
             case REWRAP -> JobType.finite(1, run -> new KeyRewrap(cluster, run));
+            case PACKING ->
+                    BuiltInJob.type(
+                            packer.packing(meters.packed()), packing.every(), metadata, clock);
+            case TRANSITIONS ->
+                    BuiltInJob.type(
+                            packer.transitions(meters.transitioned()),
+                            packing.transitionEvery(),
+                            metadata,
+                            clock);
+            case INVENTORY ->
+                    BuiltInJob.type(
+                            new InventoryDelivery(storage::writeInventory),
+                            packing.every(),
+                            metadata,
+                            clock);
         };
+    }
+
+    private static PackerConfig packer(CyxConfig config) {
+        CyxConfig.Ingest ingest = config.ingest();
+        Regions regions = GatewayRole.regions(config);
+        StorageClasses classes = GatewayRole.classes(config);
+        int packBytes = PackerConfig.packBytes(IngestSection.bytesInFlightMax(ingest));
+        try {
+            return new PackerConfig(
+                    ingest.packAfter(),
+                    ingest.packEvery(),
+                    config.log().retention().dividedBy(2),
+                    Duration.ofMillis(
+                            Math.max(
+                                    config.metadata().lifecycleDay().toMillis() / 24,
+                                    TRANSITION_PAUSE_MS_MIN)),
+                    packBytes,
+                    regions,
+                    classes);
+        } catch (IllegalArgumentException e) {
+            throw new OperatorException("ingest: " + e.getMessage(), e);
+        }
     }
 
     /** The collector keeps no state, and any number may run, so it needs no job. */

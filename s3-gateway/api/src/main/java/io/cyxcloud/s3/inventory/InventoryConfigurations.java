@@ -6,12 +6,14 @@ import io.cyxcloud.s3.delivery.DeliveryTarget;
 import io.cyxcloud.s3.inventory.core.BucketInventories;
 import io.cyxcloud.s3.inventory.core.BucketInventories.StoredConfiguration;
 import io.cyxcloud.s3.inventory.core.InventoryConfiguration;
+import io.cyxcloud.s3.inventory.core.InventorySchedule;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.request.BucketSettingHandler;
 import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -100,6 +102,7 @@ public final class InventoryConfigurations implements OperationHandler {
                 call,
                 first,
                 BucketSetting.INVENTORY,
+                List.of(InventorySchedule.INDEX_KEY),
                 bucket -> Optional.ofNullable(change.apply(of(call, bucket)).encode()));
     }
 }

@@ -36,11 +36,6 @@ public final class InventoryWriter {
         this.objects = new SystemObjectWriter(backend, "inventory");
     }
 
-    /** Returns the log time that schedules reports, in Unix ms. */
-    public long logMs() {
-        return backend.metadata().logMs();
-    }
-
     /**
      * Writes a report, unless it already exists or the source or target bucket is gone.
      *

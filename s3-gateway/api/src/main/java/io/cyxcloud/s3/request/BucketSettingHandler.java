@@ -93,6 +93,7 @@ public record BucketSettingHandler(
     /**
      * Changes part of a setting with compare-and-set, so that no concurrent change is lost.
      *
+     * @param indexKeys index the bucket while it has the setting
      * @param next reads the setting of a bucket and returns its new value, or empty to remove it
      * @throws io.cyxcloud.s3.protocol.core.S3Exception OperationAborted if every attempt conflicts
      */
@@ -100,6 +101,7 @@ public record BucketSettingHandler(
             S3Call call,
             BucketRow first,
             BucketSetting setting,
+            List<String> indexKeys,
             Function<BucketRow, Optional<Bytes>> next) {
         Backend backend = call.backend();
         BucketRow bucket = first;
@@ -115,7 +117,7 @@ public record BucketSettingHandler(
                                             backend.nowMs().getAsLong(),
                                             bucket.bucket(),
                                             bucket.lastCommand(),
-                                            List.of()));
+                                            indexKeys));
             if (!(reply instanceof BucketReply.BucketRejected rejected)
                     || rejected.reason() != Rejection.PRECONDITION_FAILED) {
                 var _ = S3ErrorMapper.done(reply);

@@ -72,6 +72,7 @@ public final class ResourceTags implements OperationHandler {
                 call,
                 first,
                 BucketSetting.TAGGING,
+                List.of(),
                 bucket -> {
                     Map<String, String> tags = stored(call, bucket);
                     change.accept(tags);

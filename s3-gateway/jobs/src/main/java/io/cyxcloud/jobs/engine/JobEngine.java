@@ -11,18 +11,21 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs jobs in one worker. It takes the running jobs that have no owner, and those that had work
  * but were not saved for a whole {@link JobRun#LEASE}. It measures that time itself, so the
- * workers' clocks need not agree.
+ * workers' clocks need not agree. It also creates the built-in jobs, which have an owner only while
+ * they have work.
  *
  * <p>One thread polls. Any thread may close the engine after that.
  */
@@ -76,7 +79,15 @@ public final class JobEngine implements AutoCloseable {
                 .filter(job -> !runs.containsKey(job.id()))
                 .sorted(Comparator.comparingLong(job -> job.lease().renewedMs()))
                 .forEach(this::consider);
+        Stream.of(JobKind.values())
+                .filter(kind -> kind.isBuiltIn() && !running.containsKey(kind.id("")))
+                .forEach(this::create);
         return POLL.multipliedBy(1 + running.size() / JOBS_PER_POLL);
+    }
+
+    private void create(JobKind kind) {
+        JobRow job = BuiltInJob.row(kind, System.currentTimeMillis());
+        var _ = store.compute(job.id(), found -> Optional.of(found.orElse(job)));
     }
 
     private void consider(JobRow job) {
@@ -97,7 +108,7 @@ public final class JobEngine implements AutoCloseable {
 
     private boolean isFree(JobRow job, JobType type) {
         if (job.lease().owner().isEmpty() || job.lease().owner().equals(owner)) {
-            return true;
+            return !job.spec().kind().isBuiltIn() || type.hasWork().test(job);
         }
         long nowNs = nanoTime.getAsLong();
         Sighting seen = sightings.get(job.id());

@@ -66,6 +66,7 @@ public final class JobRun {
     private volatile JobState outcome = JobState.RUNNING;
     private volatile String problem;
     private volatile long retryNs;
+    private volatile boolean isReplaced;
 
     /** The lines from the saved {@link JobProgress#firstLine} on. Guarded by this. */
     private final List<String> lines;
@@ -177,6 +178,7 @@ public final class JobRun {
         if (stored != null && stored.state() == JobState.RUNNING && isOwn(stored)) {
             rate = stored.rate();
         } else {
+            isReplaced = stored != null && stored.lease().epoch() > claimed.lease().epoch();
             stopped.countDown();
         }
     }
@@ -195,6 +197,10 @@ public final class JobRun {
 
     void join(Duration timeout) throws InterruptedException {
         var _ = keeper.join(timeout);
+    }
+
+    private boolean isBuiltIn() {
+        return claimed.spec().kind().isBuiltIn();
     }
 
     private boolean isStopped() {
@@ -216,7 +222,8 @@ public final class JobRun {
             steps.join();
             Optional.ofNullable(work).ifPresent(JobWork::close);
             save(true);
-            LOG.atLevel(problem.isEmpty() ? Level.INFO : Level.DEBUG)
+            // A built-in job is left whenever it becomes idle.
+            LOG.atLevel(isReplaced || (problem.isEmpty() && !isBuiltIn()) ? Level.INFO : Level.DEBUG)
                     .log("left the job {} in epoch {}", claimed.id(), claimed.lease().epoch());
         } catch (InterruptedException | RuntimeException e) {
             LOG.warn("cannot release the job {}; it resumes later: {}", claimed.id(), e.toString());
@@ -245,7 +252,7 @@ public final class JobRun {
                 problem = "";
                 if (delay.isEmpty()) {
                     // A step that was cut short proves nothing.
-                    outcome = isStopped() ? JobState.RUNNING : JobState.FINISHED;
+                    outcome = isStopped() || isBuiltIn() ? JobState.RUNNING : JobState.FINISHED;
                     return;
                 }
                 Thread.sleep(delay.get());

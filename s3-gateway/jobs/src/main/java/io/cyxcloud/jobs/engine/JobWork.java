@@ -23,7 +23,7 @@ public interface JobWork extends AutoCloseable {
      * {@link IOException} or an outage of the cluster, the job resumes later. Other exceptions fail
      * it, unless it is continuous.
      *
-     * @return the time until the next step; empty if the job has finished
+     * @return the time until the next step; empty if the job has finished, or is built in and idle
      */
     Optional<Duration> step() throws IOException, InterruptedException;
 

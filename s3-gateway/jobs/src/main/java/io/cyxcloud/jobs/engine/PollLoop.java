@@ -19,17 +19,12 @@ public final class PollLoop implements AutoCloseable {
      * Starts the loop. The step returns the time until the next one, and must end on an interrupt.
      */
     public PollLoop(String name, Callable<Duration> step) {
-        this(name, Duration.ZERO, step);
-    }
-
-    /** Starts a loop that waits before its first step. */
-    public PollLoop(String name, Duration firstDelay, Callable<Duration> step) {
         this.thread = new BackgroundThread(name);
-        thread.startVirtual(() -> run(name, firstDelay, step));
+        thread.startVirtual(() -> run(name, step));
     }
 
-    private void run(String name, Duration firstDelay, Callable<Duration> step) {
-        for (Duration delay = firstDelay; !thread.isStopping(); ) {
+    private void run(String name, Callable<Duration> step) {
+        for (Duration delay = Duration.ZERO; !thread.isStopping(); ) {
             try {
                 Thread.sleep(delay);
                 delay = step.call();

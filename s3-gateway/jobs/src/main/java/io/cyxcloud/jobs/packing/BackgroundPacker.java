@@ -1,115 +1,109 @@
 package io.cyxcloud.jobs.packing;
 
-import io.cyxcloud.events.bucket.BucketEvent;
-import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
-import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.ingest.api.StreamCopier;
-import io.cyxcloud.ingest.pack.PackStore;
-import io.cyxcloud.jobs.engine.GatewayElection;
-import io.cyxcloud.jobs.engine.PollLoop;
+import io.cyxcloud.ingest.DataPath;
+import io.cyxcloud.jobs.engine.BuiltInJob;
+import io.cyxcloud.jobs.engine.BuiltInJob.Outcome;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.row.BucketRow;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link PackingPass} and a {@link TransitionPass} periodically. Each has its own thread, so
- * that a long transition delays no purge. Thread-safe.
+ * Provides the tasks that run a {@link PackingPass} and a {@link TransitionPass}. They belong to
+ * two jobs, so that a long transition delays no purge.
+ *
+ * @param path opens the data path, or returns the open one
  */
-public final class BackgroundPacker implements GatewayElection.Task {
+public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundPacker.class);
-    private static final int BACKOFF_FACTOR_MAX = 16;
     private static final int UNREADABLE_RETRY_PASSES = 40;
 
-    private final PackerConfig config;
-    private final Metadata metadata;
-    private final PackStore store;
-    private final PackerCounts counts;
-    private final StreamCopier copier;
-    private final PackerCounts transitionCounts;
-    private final Map<BucketId, BucketCreated> buckets = new ConcurrentHashMap<>();
-
-    // confined to the packing thread
-    private final Set<StreamId> unreadable = new HashSet<>();
-    private long passCount;
-    private int backoffFactor = 1;
-
-    /** Does not own the metadata client or the store. */
-    public BackgroundPacker(
-            PackerConfig config,
-            Metadata metadata,
-            PackStore store,
-            StreamCopier copier,
-            PackerCounts counts,
-            PackerCounts transitionCounts) {
-        this.config = config;
-        this.metadata = metadata;
-        this.store = store;
-        this.counts = counts;
-        this.copier = copier;
-        this.transitionCounts = transitionCounts;
+    private interface Pass {
+        void run(Map<BucketId, BucketRow> buckets) throws IOException, InterruptedException;
     }
 
-    @Override
-    public void apply(BucketEvent event) {
-        if (event instanceof BucketCreated created) {
-            buckets.put(created.bucket(), created);
-        } else if (event instanceof BucketDeleted deleted) {
-            buckets.remove(deleted.bucket());
-        }
+    public BuiltInJob.Task packing(PackerCounts counts) {
+        return new BuiltInJob.Task() {
+            private final Set<StreamId> unreadable = new HashSet<>();
+            private long passCount;
+
+            @Override
+            public boolean hasWork(Metadata metadata, long doneMs) {
+                return PackingPass.hasWork(
+                        config, metadata, System.currentTimeMillis(), metadata.logMs());
+            }
+
+            @Override
+            public Outcome run(Metadata fenced, long doneMs) throws InterruptedException {
+                if (passCount++ % UNREADABLE_RETRY_PASSES == 0) {
+                    unreadable.clear();
+                }
+                long bytesBefore = counts.bytes().sum();
+                Pass pass =
+                        buckets ->
+                                new PackingPass(
+                                                config,
+                                                fenced,
+                                                path.get().packs(),
+                                                buckets,
+                                                unreadable,
+                                                counts)
+                                        .run(System.currentTimeMillis(), fenced.logMs());
+                long moved = attempt("packing", pass, fenced, counts);
+                return new Outcome(moved, 0, moved == 0 && counts.bytes().sum() > bytesBefore);
+            }
+        };
     }
 
-    @Override
-    public List<PollLoop> start() {
-        // The first pause is short, or a gateway that restarts often would never get to a pass.
-        Duration first = Collections.min(List.of(config.every(), config.transitionEvery()));
-        return List.of(
-                new PollLoop("packing", config.every(), this::pack),
-                new PollLoop("transitions", first, this::transition));
+    public BuiltInJob.Task transitions(PackerCounts counts) {
+        return new BuiltInJob.Task() {
+            @Override
+            public boolean hasWork(Metadata metadata, long doneMs) {
+                return TransitionPass.hasWork(metadata);
+            }
+
+            @Override
+            public Outcome run(Metadata fenced, long doneMs) throws InterruptedException {
+                Pass pass =
+                        buckets ->
+                                new TransitionPass(
+                                                config,
+                                                fenced,
+                                                TransitionPass.packsOf(path.get().packs(), fenced),
+                                                path.get().copier(),
+                                                buckets,
+                                                counts)
+                                        .run();
+                return new Outcome(attempt("lifecycle transitions", pass, fenced, counts), 0, false);
+            }
+        };
     }
 
-    private Duration transition() {
-        TransitionPass.Packs packs = TransitionPass.packsOf(store, metadata);
-        try {
-            new TransitionPass(config, metadata, packs, copier, buckets, transitionCounts).run();
-        } catch (IOException | RuntimeException e) {
-            report("lifecycle transitions", transitionCounts, e);
-        }
-        return config.transitionEvery();
-    }
-
-    private Duration pack() throws InterruptedException {
-        if (passCount++ % UNREADABLE_RETRY_PASSES == 0) {
-            unreadable.clear();
-        }
+    /** Returns the number of versions that a pass moved, also if it then failed. */
+    private static long attempt(String work, Pass pass, Metadata metadata, PackerCounts counts)
+            throws InterruptedException {
         long versionsBefore = counts.versions().sum();
-        long bytesBefore = counts.bytes().sum();
         try {
-            new PackingPass(config, metadata, store, buckets, unreadable, counts)
-                    .run(System.currentTimeMillis(), metadata.logMs());
+            pass.run(
+                    metadata.bucketPages(new FindBuckets("", "", null, FindBuckets.COUNT_MAX))
+                            .flatMap(List::stream)
+                            .collect(Collectors.toMap(BucketRow::bucket, row -> row)));
         } catch (IOException | RuntimeException e) {
-            report("packing", counts, e);
+            if (!Thread.currentThread().isInterrupted()) {
+                counts.failures().increment();
+                LOG.warn("{} failed; retrying later: {}", work, e.toString());
+            }
         }
-        // Writing packs in vain must not repeat at the full rate.
-        boolean wasInVain =
-                counts.versions().sum() == versionsBefore && counts.bytes().sum() > bytesBefore;
-        backoffFactor = wasInVain ? Math.min(2 * backoffFactor, BACKOFF_FACTOR_MAX) : 1;
-        return config.every().multipliedBy(backoffFactor);
-    }
-
-    private static void report(String work, PackerCounts counts, Exception failure) {
-        if (!Thread.currentThread().isInterrupted()) {
-            counts.failures().increment();
-            LOG.warn("{} failed; retrying later: {}", work, failure.toString());
-        }
+        return counts.versions().sum() - versionsBefore;
     }
 }

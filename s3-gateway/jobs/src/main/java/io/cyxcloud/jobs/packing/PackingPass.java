@@ -1,6 +1,5 @@
 package io.cyxcloud.jobs.packing;
 
-import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.PackLabel;
@@ -19,6 +18,7 @@ import io.cyxcloud.placement.api.query.MetadataResponse.PacksResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.placement.api.query.PackCandidate;
 import io.cyxcloud.placement.api.query.StoredVersion;
+import io.cyxcloud.placement.api.row.BucketRow;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,8 +71,8 @@ final class PackingPass {
     private final PackerConfig config;
     private final Metadata metadata;
     private final PackStore store;
-    private final Map<BucketId, BucketCreated> buckets;
-    private final Map<Long, Optional<BucketCreated>> byFamily = new HashMap<>();
+    private final Map<BucketId, BucketRow> buckets;
+    private final Map<Long, Optional<BucketRow>> byFamily = new HashMap<>();
     private final Set<StreamId> unreadable;
     private final PackerCounts counts;
     private final Map<StorageClass, PackBatch> batches = new HashMap<>();
@@ -100,7 +101,7 @@ final class PackingPass {
             PackerConfig config,
             Metadata metadata,
             PackStore store,
-            Map<BucketId, BucketCreated> buckets,
+            Map<BucketId, BucketRow> buckets,
             Set<StreamId> unreadable,
             PackerCounts counts) {
         this.config = config;
@@ -118,19 +119,57 @@ final class PackingPass {
      * @param logMs the estimated log time, Unix ms
      */
     void run(long nowMs, long logMs) throws IOException, InterruptedException {
-        long afterMs = config.after().toMillis();
-        scanPacks(CompactionReason.PURGE, logMs - SETTLE_MS);
+        scanPacks(CompactionReason.PURGE, logMs);
         flush(); // an erasure must not wait for a backlog of other work
-        scanPacks(CompactionReason.EXPIRED, logMs - config.expiredAfter().toMillis());
+        scanPacks(CompactionReason.EXPIRED, logMs);
         scanPacks(CompactionReason.GARBAGE, logMs);
         for (int partition = 0; partition < metadata.objectPartitions(); partition++) {
-            packInline(partition, nowMs - afterMs);
+            packInline(partition, nowMs - config.after().toMillis());
         }
-        scanPacks(CompactionReason.SMALL, logMs - afterMs);
+        scanPacks(CompactionReason.SMALL, logMs);
         for (Map.Entry<StorageClass, List<PackCandidate>> rest : smallPacks.entrySet()) {
             compact(worthMerging(rest.getValue(), batch(rest.getKey()).sizeBytes()));
         }
         flush();
+    }
+
+    /** Returns whether {@link #run} may find work, judged by the first page of each index. */
+    static boolean hasWork(PackerConfig config, Metadata metadata, long nowMs, long logMs) {
+        for (int partition = 0; partition < metadata.objectPartitions(); partition++) {
+            long beforeMs = nowMs - config.after().toMillis();
+            if (!metadata.inlineVersions(partition, beforeMs, Bytes.EMPTY, 1).versions().isEmpty()) {
+                return true;
+            }
+        }
+        List<PackCandidate> small = new ArrayList<>();
+        for (CompactionReason reason : CompactionReason.values()) {
+            long beforeMs = beforeMs(config, reason, logMs);
+            for (int partition = 0; partition < metadata.chunkPartitions(); partition++) {
+                PacksResponse page =
+                        metadata.packsToCompact(
+                                partition, reason, beforeMs, Bytes.EMPTY, PACKS_PER_PAGE);
+                if (page.next().size() > 0
+                        || (reason != CompactionReason.SMALL && !page.packs().isEmpty())) {
+                    return true;
+                }
+                small.addAll(page.packs());
+            }
+        }
+        return small.stream()
+                .collect(Collectors.groupingBy(pack -> pack.location().placementRules()))
+                .values()
+                .stream()
+                .anyMatch(packs -> !worthMerging(packs, 0).isEmpty());
+    }
+
+    /** Returns the time before which a reason must have applied to a pack, Unix ms. */
+    private static long beforeMs(PackerConfig config, CompactionReason reason, long logMs) {
+        return switch (reason) {
+            case PURGE -> logMs - SETTLE_MS;
+            case EXPIRED -> logMs - config.expiredAfter().toMillis();
+            case GARBAGE -> logMs;
+            case SMALL -> logMs - config.after().toMillis();
+        };
     }
 
     private void packInline(int partition, long beforeMs) throws IOException, InterruptedException {
@@ -152,8 +191,8 @@ final class PackingPass {
      * Returns the bucket, or for objects that a deleted bucket retains, a fork: it has the same
      * region.
      */
-    private @Nullable BucketCreated relative(BucketId id) {
-        BucketCreated own = buckets.get(id.visible());
+    private @Nullable BucketRow relative(BucketId id) {
+        BucketRow own = buckets.get(id.visible());
         return own != null || !id.isRetained()
                 ? own
                 : byFamily.computeIfAbsent(
@@ -167,7 +206,7 @@ final class PackingPass {
 
     private void addInline(StoredVersion stored) throws IOException {
         ObjectVersion version = stored.row().version();
-        BucketCreated bucket = relative(stored.bucket());
+        BucketRow bucket = relative(stored.bucket());
         if (bucket == null
                 || !config.regions().has(config.regions().regionOf(bucket.location()))
                 || !(version.body() instanceof ObjectBody.Inline inline)) {
@@ -178,8 +217,9 @@ final class PackingPass {
         add(batch, stored, inline.key(), inline.ciphertext().toArray());
     }
 
-    private void scanPacks(CompactionReason reason, long beforeMs)
+    private void scanPacks(CompactionReason reason, long logMs)
             throws IOException, InterruptedException {
+        long beforeMs = beforeMs(config, reason, logMs);
         for (int partition = 0; partition < metadata.chunkPartitions(); partition++) {
             Bytes cursor = Bytes.EMPTY;
             do {
@@ -308,7 +348,7 @@ final class PackingPass {
 
     private void add(PackBatch batch, StoredVersion stored, WrappedKey key, byte[] ciphertext)
             throws IOException {
-        BucketCreated bucket = relative(stored.bucket());
+        BucketRow bucket = relative(stored.bucket());
         if (bucket == null && stored.removedMs() == 0) {
             return;
         }

@@ -1,6 +1,5 @@
 package io.cyxcloud.jobs.packing;
 
-import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.object.ObjectBody;
@@ -27,6 +26,7 @@ import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.StoredVersion;
+import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -41,6 +41,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,7 +93,7 @@ final class TransitionPass {
     private final Metadata metadata;
     private final Packs packs;
     private final StreamCopier copier;
-    private final Map<BucketId, BucketCreated> buckets;
+    private final Map<BucketId, BucketRow> buckets;
     private final PackerCounts counts;
     private final Map<Target, PackBatch> batches = new HashMap<>();
 
@@ -112,7 +113,7 @@ final class TransitionPass {
             Metadata metadata,
             Packs packs,
             StreamCopier copier,
-            Map<BucketId, BucketCreated> buckets,
+            Map<BucketId, BucketRow> buckets,
             PackerCounts counts) {
         this.config = config;
         this.metadata = metadata;
@@ -143,6 +144,14 @@ final class TransitionPass {
         };
     }
 
+    /** Returns whether a version is due, or it takes more than one page per partition to know. */
+    static boolean hasWork(Metadata metadata) {
+        return IntStream.range(0, metadata.objectPartitions())
+                .mapToObj(partition ->
+                        metadata.dueTransitions(partition, metadata.logMs(), Bytes.EMPTY))
+                .anyMatch(page -> !page.versions().isEmpty() || page.next().size() > 0);
+    }
+
     /** Runs the pass. A version that fails is counted and left for the next one. */
     void run() throws IOException {
         for (int partition = 0; partition < metadata.objectPartitions(); partition++) {
@@ -160,7 +169,7 @@ final class TransitionPass {
     private List<Move> moves(List<StoredVersion> versions) {
         List<Move> moves = new ArrayList<>();
         for (StoredVersion stored : versions) {
-            BucketCreated bucket = buckets.get(stored.bucket());
+            BucketRow bucket = buckets.get(stored.bucket());
             String name = stored.dueClass();
             if (name != null
                     && bucket != null

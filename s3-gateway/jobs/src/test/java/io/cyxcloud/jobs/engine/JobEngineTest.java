@@ -210,7 +210,7 @@ class JobEngineTest {
     void aJobEndsWithItsBucket() {
         JobRow old = job();
         metadata.deleteBucket("b");
-        assertThat(store.list("")).isEmpty();
+        assertThat(metadata.job(ID)).isEmpty();
         metadata.execute(
                 new BucketCommand.CreateBucket(
                         command(), "b", new BucketId(UUID.randomUUID()), "o", "", 0));
@@ -218,7 +218,11 @@ class JobEngineTest {
     }
 
     private JobEngine engine(String name, Predicate<JobRow> isBusy) {
-        return new JobEngine(metadata, name, _ -> new JobType(1, isBusy, this::open), nowNs::get);
+        return new JobEngine(
+                metadata,
+                name,
+                kind -> new JobType(1, kind.isBuiltIn() ? _ -> false : isBusy, this::open),
+                nowNs::get);
     }
 
     private JobWork open(JobRun run) {

@@ -3,7 +3,6 @@ package io.cyxcloud.jobs.packing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.bucket.Lifecycle;
@@ -43,6 +42,8 @@ import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.pack.PackEntry;
 import io.cyxcloud.ingest.pack.PackStore;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.BucketState;
 import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.protocol.core.StorageClasses;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
@@ -83,10 +84,13 @@ class TransitionPassTest {
     @Test
     void namesThatShareAClassAreOnlyRenamed() throws IOException {
         Map<String, ObjectBody> bodies = putEveryKind();
+        assertThat(TransitionPass.hasWork(metadata)).isFalse();
         transitionTo("STANDARD_IA");
+        assertThat(TransitionPass.hasWork(metadata)).isTrue();
 
         run();
 
+        assertThat(TransitionPass.hasWork(metadata)).isFalse();
         bodies.forEach((key, body) -> {
             assertThat(current(key).attributes().storageClass()).isEqualTo("STANDARD_IA");
             assertThat(current(key).body()).isEqualTo(body);
@@ -189,7 +193,8 @@ class TransitionPassTest {
     }
 
     private void run() throws IOException {
-        var bucket = new BucketCreated(id(), "bucket", BUCKET, "owner", "", 0, false);
+        var bucket =
+                new BucketRow("bucket", BUCKET, "owner", "", 0, new BucketState.BucketActive(), id());
         new TransitionPass(CONFIG, metadata, path, path, Map.of(BUCKET, bucket), counts).run();
     }
 

@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A cluster of separately run roles, for tests that need several datacenters, an external Kafka, or
  * a role that stops alone. Roles are named broker, broker-2, dc1-n1 and so on. The two workers
- * start only on request. The roles' secrets, settings and output are in a sibling of the data
- * directory. Different roles may be stopped concurrently.
+ * start only on request, and nothing is packed without one. The roles' secrets, settings and output
+ * are in a sibling of the data directory. Different roles may be stopped concurrently.
  */
 public final class SeparateRoles extends TestCluster {
     private static final int PORT_COUNT = 64;

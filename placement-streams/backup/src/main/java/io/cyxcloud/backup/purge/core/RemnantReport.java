@@ -53,7 +53,7 @@ public final class RemnantReport {
                                                     .max()
                                                     .orElseThrow()));
             case SHARED ->
-                    "a gateway's packer to move the other objects out of packs (%d)"
+                    "a worker to move the other objects out of packs (%d)"
                             .formatted(count);
             case RETAINED -> "the release of unused streams (%d)".formatted(count);
             case DELETING -> "shards to be deleted on " + nodes(remnants, map);

@@ -4,19 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.cyxcloud.events.bucket.BucketEvent;
-import io.cyxcloud.events.bucket.BucketEvent.BucketConfigured;
-import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
-import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.value.BucketId;
-import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.events.value.DeletionId;
-import io.cyxcloud.s3.inventory.core.InventorySchedule.DueReport;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -24,7 +16,6 @@ import org.junit.jupiter.api.Test;
 /** Tests inventory configurations and their schedule. */
 class InventoryScheduleTest {
     private static final BucketId BUCKET = new BucketId(new UUID(0, 1));
-    private static final CommandId COMMAND = new CommandId(new UUID(0, 2));
     private static final String TEMPLATE =
             """
             <InventoryConfiguration><Destination><S3BucketDestination><AccountId>7</AccountId>\
@@ -36,8 +27,6 @@ class InventoryScheduleTest {
             </InventoryConfiguration>\
             """;
 
-    private final InventorySchedule schedule = new InventorySchedule();
-
     private static long ms(String time) {
         return Instant.parse(time).toEpochMilli();
     }
@@ -46,19 +35,11 @@ class InventoryScheduleTest {
         return InventoryConfiguration.parse(document.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static BucketEvent configured(BucketInventories inventories) {
-        return new BucketConfigured(
-                COMMAND, "b", BUCKET, BucketSetting.INVENTORY, inventories.encode(), 0, List.of());
-    }
-
-    /** Finishes all due reports and returns their ids and snapshot times. */
-    private List<String> generateDue(String now) {
-        List<String> generated = new ArrayList<>();
-        for (DueReport due = schedule.next(ms(now)); due != null; due = schedule.next(ms(now))) {
-            generated.add(due.configuration().id() + " " + Instant.ofEpochMilli(due.atMs()));
-            schedule.markFinished(due);
-        }
-        return generated;
+    /** Returns the ids and snapshot times of the latest reports. */
+    private static List<String> latest(BucketInventories inventories, String now) {
+        return InventorySchedule.latest(BUCKET, "b", inventories, ms(now)).stream()
+                .map(due -> due.configuration().id() + " " + Instant.ofEpochMilli(due.atMs()))
+                .toList();
     }
 
     @Test
@@ -68,25 +49,24 @@ class InventoryScheduleTest {
                 BucketInventories.NONE
                         .with(parse(TEMPLATE.formatted("d", "Daily")), sinceMs)
                         .with(parse(TEMPLATE.formatted("w", "Weekly")), sinceMs + 1_000);
-        schedule.apply(configured(both));
-        assertThat(generateDue("2026-12-18T10:00:05Z"))
-                .containsExactly("d 2026-12-18T10:00:00Z", "w 2026-12-18T10:00:01Z");
-        assertThat(generateDue("2026-12-18T23:59:59Z")).isEmpty();
-        assertThat(generateDue("2026-12-19T00:00:00Z")).containsExactly("d 2026-12-19T00:00:00Z");
-        assertThat(generateDue("2026-12-22T08:00:00Z"))
+        for (String now : List.of("2026-12-18T10:00:05Z", "2026-12-18T23:59:59Z")) {
+            assertThat(latest(both, now))
+                    .containsExactly("d 2026-12-18T10:00:00Z", "w 2026-12-18T10:00:01Z");
+        }
+        assertThat(latest(both, "2026-12-19T00:00:00Z"))
+                .containsExactly("d 2026-12-19T00:00:00Z", "w 2026-12-18T10:00:01Z");
+        assertThat(latest(both, "2026-12-22T08:00:00Z"))
                 .as("after several days without reports")
-                .containsExactly("w 2026-12-20T00:00:00Z", "d 2026-12-22T00:00:00Z");
-        schedule.apply(configured(both.without("d")));
-        assertThat(generateDue("2026-12-23T00:00:00Z")).isEmpty();
-        schedule.apply(new BucketDeleted(COMMAND, "b", BUCKET, new DeletionId(new UUID(0, 3)), 0));
-        assertThat(generateDue("2027-01-23T00:00:00Z")).isEmpty();
+                .containsExactly("d 2026-12-22T00:00:00Z", "w 2026-12-20T00:00:00Z");
+        assertThat(latest(both.without("d"), "2026-12-23T00:00:00Z"))
+                .containsExactly("w 2026-12-20T00:00:00Z");
     }
 
     @Test
     void skipsDisabledConfiguration() {
         String off = TEMPLATE.formatted("d", "Daily").replace("true", "false");
-        schedule.apply(configured(BucketInventories.NONE.with(parse(off), 0)));
-        assertThat(generateDue("2026-12-18T10:00:05Z")).isEmpty();
+        assertThat(latest(BucketInventories.NONE.with(parse(off), 0), "2026-12-18T10:00:05Z"))
+                .isEmpty();
     }
 
     @Test
