@@ -21,7 +21,6 @@ import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.shards.Workspace;
 import io.cyxcloud.ingest.write.ChunkWriter;
 import io.cyxcloud.ingest.write.PipelinedWriter;
-import java.util.function.Function;
 
 /**
  * The data path of one process: a writer, a reader and packs that share one memory budget. Does not
@@ -35,7 +34,6 @@ public final class DataPath {
     private final PackStore packs;
     private final StreamCopier copier;
     private final PackedBodies packedBodies;
-    private final Function<ShardTransport, DataPath> sibling;
 
     /**
      * Creates a data path.
@@ -49,27 +47,7 @@ public final class DataPath {
             KeyRing keys,
             DataPathLog log,
             String reporter) {
-        this(
-                config,
-                directory,
-                transport,
-                keys,
-                log,
-                reporter,
-                new Workspace(config.bytesInFlightMax(), config.admissionTimeoutMs()));
-    }
-
-    private DataPath(
-            IngestConfig config,
-            ChunkDirectory directory,
-            ShardTransport transport,
-            KeyRing keys,
-            DataPathLog log,
-            String reporter,
-            Workspace workspace) {
-        this.workspace = workspace;
-        this.sibling =
-                other -> new DataPath(config, directory, other, keys, log, reporter, workspace);
+        this.workspace = new Workspace(config.bytesInFlightMax(), config.admissionTimeoutMs());
         this.writer = new PipelinedWriter(config, directory, transport, keys, log, workspace);
         this.reader =
                 new PrefetchingReader(
@@ -107,11 +85,6 @@ public final class DataPath {
                 transport,
                 new ShardFailureReporter(log, reporter),
                 new Workspace(config.bytesInFlightMax(), config.admissionTimeoutMs()));
-    }
-
-    /** Returns a data path that shares this memory budget but uses another transport. */
-    public DataPath over(ShardTransport transport) {
-        return sibling.apply(transport);
     }
 
     public StreamWriter writer() {

@@ -108,7 +108,7 @@ class PackedBodiesTest {
     }
 
     @Test
-    void thePackerMovesWholeShardsOverItsOwnTransport() throws IOException {
+    void thePackerMovesWholeShards() throws IOException {
         Packed body = store(bodies, bytes(100_000));
         PackLabel label = path.packs().index(location(body)).orElseThrow().labels().getFirst();
         byte[] ciphertext = path.packs().ciphertexts(location(body), List.of(body)).getFirst();
@@ -117,9 +117,11 @@ class PackedBodiesTest {
         int requestsBefore = cluster.requests.get();
 
         try (var background = new SimulatedCluster(cluster.nodes, random)) {
-            PackStore packs = path.over(background).packs();
+            var keys = FileKeyProvider.open(directory.resolve("kek"));
+            var own = new DataPath(CONFIG, cluster, background, keys, cluster, "worker");
+            PackStore packs = own.packs();
             List<Packed> packed = packs.write(StorageClass.STANDARD, entries);
-            await().atMost(TIMEOUT).until(() -> path.freeBytes() == BUDGET_BYTES);
+            await().atMost(TIMEOUT).until(() -> own.freeBytes() == BUDGET_BYTES);
             assertThat(background.requests).hasValue(14);
 
             ChunkLocation pack = location(packed.getFirst());

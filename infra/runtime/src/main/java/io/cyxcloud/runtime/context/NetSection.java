@@ -26,13 +26,6 @@ public final class NetSection {
 
     /** Creates a shard client on the process's event loops. */
     public static ShardClient client(CyxConfig config, ProcessContext context) throws IOException {
-        return client(config, context, ShardClientConfig.standard());
-    }
-
-    /** Creates a shard client likewise, with the given settings. */
-    public static ShardClient client(
-            CyxConfig config, ProcessContext context, ShardClientConfig settings)
-            throws IOException {
         CyxConfig.Net net = config.net();
         Supplier<ClusterMap> map = context.cluster()::map;
         TransportConfig transport =
@@ -41,7 +34,7 @@ public final class NetSection {
                         net.datagramBytes(),
                         node -> locality(config.machine().datacenter(), map.get(), node));
         return new ShardClient(
-                settings,
+                ShardClientConfig.standard(),
                 TlsSection.files(config.tls()),
                 context.netThreads(),
                 transport,

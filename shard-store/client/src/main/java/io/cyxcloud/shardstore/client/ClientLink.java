@@ -84,8 +84,7 @@ final class ClientLink {
     }
 
     private Frame.Hello hello() {
-        return Frame.Hello.of(config.requestsInFlightMax(), config.bytesInFlightMax())
-                .withBackground(config.isBackground());
+        return Frame.Hello.of(config.requestsInFlightMax(), config.bytesInFlightMax());
     }
 
     /** Handles a frame from any lane. The caller releases DATA buffers. */

@@ -66,7 +66,7 @@ final class LocalConnection implements NodeRoute {
         this.node = node;
         this.config = config;
         this.timer = timer;
-        session = node.connect(config.isBackground() ? self.inBackground() : self);
+        session = node.connect(self);
         requestsMax = Math.min(config.requestsInFlightMax(), session.hello().requestsMax());
         bytesMax = Math.min(config.bytesInFlightMax(), session.hello().bytesMax());
     }

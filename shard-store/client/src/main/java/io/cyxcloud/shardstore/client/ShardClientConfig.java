@@ -17,7 +17,6 @@ package io.cyxcloud.shardstore.client;
  *     backoff
  * @param backoffMsMax upper bound of the exponential backoff
  * @param idleTimeoutMs idle time after which a connection is closed
- * @param isBackground whether nodes treat the requests as background work, whatever the role
  */
 public record ShardClientConfig(
         int threads,
@@ -30,8 +29,7 @@ public record ShardClientConfig(
         int requestTimeoutMs,
         int backoffMsMin,
         int backoffMsMax,
-        int idleTimeoutMs,
-        boolean isBackground) {
+        int idleTimeoutMs) {
 
     public ShardClientConfig {
         inRange("threads", threads, 1, 64);
@@ -48,17 +46,8 @@ public record ShardClientConfig(
     }
 
     public static ShardClientConfig standard() {
-        return standard(false);
-    }
-
-    /** Returns the standard limits for a gateway's own work, which yields to its requests. */
-    public static ShardClientConfig background() {
-        return standard(true);
-    }
-
-    private static ShardClientConfig standard(boolean isBackground) {
         return new ShardClientConfig(
-                2, 1, 4_096, 128, 32 << 20, 4_096, 2_000, 15_000, 50, 1_000, 240_000, isBackground);
+                2, 1, 4_096, 128, 32 << 20, 4_096, 2_000, 15_000, 50, 1_000, 240_000);
     }
 
     /** Returns the maximum number of in-flight and queued requests per connection. */

@@ -50,15 +50,8 @@ public sealed interface Frame {
      * @param bodyBytesMax largest accepted frame body
      * @param requestsMax maximum concurrent requests on this connection
      * @param bytesMax maximum payload bytes in flight on this connection
-     * @param isBackground whether a client asks for {@link PeerIdentity#inBackground}
      */
-    record Hello(
-            int version,
-            int versionMin,
-            int bodyBytesMax,
-            int requestsMax,
-            int bytesMax,
-            boolean isBackground)
+    record Hello(int version, int versionMin, int bodyBytesMax, int requestsMax, int bytesMax)
             implements Frame {
         /** The only version that this build supports. */
         public static final int VERSION = 4;
@@ -66,16 +59,7 @@ public sealed interface Frame {
         /** Returns the HELLO of this build. */
         public static Hello of(int requestsMax, int bytesMax) {
             return new Hello(
-                    VERSION,
-                    VERSION,
-                    FrameFormat.BODY_SIZE_BYTES_MAX,
-                    requestsMax,
-                    bytesMax,
-                    false);
-        }
-
-        public Hello withBackground(boolean background) {
-            return new Hello(version, versionMin, bodyBytesMax, requestsMax, bytesMax, background);
+                    VERSION, VERSION, FrameFormat.BODY_SIZE_BYTES_MAX, requestsMax, bytesMax);
         }
 
         /**

@@ -24,8 +24,7 @@ import java.util.UUID;
  * SHARD      stream id (16) | chunk index (4) | shard index (2) | reserved (2)
  * CRCS       CRC32C of each 64 KiB block of the DATA that follows (4 each)
  * HELLO      magic "CYXS" (4) | newest version (2) | oldest version (2) | body length max (4)
- *            | requests max (4) | bytes max (4) | background (1), 0 if absent
- *            | fields of later versions, ignored
+ *            | requests max (4) | bytes max (4) | fields of later versions, ignored
  * PUT_BEGIN  SHARD (24) | length (4) | BLAKE3 (32) | CRCS
  * WRITE      upload id (8) | SHARD (24) | shard length max (4) | offset (4) | length (4) | CRCS
  * FINISH     upload id (8) | shard length (4) | BLAKE3 (32)
@@ -104,11 +103,11 @@ final class FrameFormat {
         long id = frame.requestId();
         switch (frame) {
             case Frame.Hello hello -> {
-                writeHeader(out, FrameType.HELLO, 0, FrameType.HELLO.bodyBytesMin + 1);
+                writeHeader(out, FrameType.HELLO, 0, FrameType.HELLO.bodyBytesMin);
                 out.writeInt(MAGIC).writeShort(hello.version());
                 out.writeShort(hello.versionMin());
                 out.writeInt(hello.bodyBytesMax()).writeInt(hello.requestsMax());
-                out.writeInt(hello.bytesMax()).writeBoolean(hello.isBackground());
+                out.writeInt(hello.bytesMax());
             }
             case Frame.PutBegin put -> {
                 writeHeader(out, FrameType.PUT_BEGIN, id, 60 + 4 * put.crcs().values().length);
@@ -192,7 +191,7 @@ final class FrameFormat {
      */
     static Frame decode(FrameType type, long id, ByteBuf in, int bodyBytes) {
         return switch (type) {
-            case HELLO -> readHello(in, bodyBytes);
+            case HELLO -> readHello(in);
             case PUT_BEGIN -> {
                 ShardId shard = readShard(in);
                 int length = readShardSize(in, "length");
@@ -255,7 +254,7 @@ final class FrameFormat {
         };
     }
 
-    private static Frame readHello(ByteBuf in, int bodyBytes) {
+    private static Frame readHello(ByteBuf in) {
         check(in.readInt() == MAGIC, "magic", 0);
         int version = in.readUnsignedShort();
         int versionMin = in.readUnsignedShort();
@@ -265,9 +264,7 @@ final class FrameFormat {
         check(requestsMax > 0, "requests max", requestsMax);
         int bytesMax = in.readInt();
         check(bytesMax > 0, "bytes max", bytesMax);
-        boolean isBackground = bodyBytes > FrameType.HELLO.bodyBytesMin && in.readBoolean();
-        return new Frame.Hello(
-                version, versionMin, bodyBytesMax, requestsMax, bytesMax, isBackground);
+        return new Frame.Hello(version, versionMin, bodyBytesMax, requestsMax, bytesMax);
     }
 
     private static Frame readGetBegin(long id, ByteBuf in, int bodyBytes) {

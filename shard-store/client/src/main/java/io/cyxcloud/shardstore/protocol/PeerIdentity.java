@@ -60,14 +60,6 @@ public record PeerIdentity(PeerRole role, String name) {
         }
     }
 
-    /**
-     * Returns the identity under which a node serves this peer's background work. A gateway becomes
-     * a worker, which yields to requests.
-     */
-    public PeerIdentity inBackground() {
-        return role == PeerRole.GATEWAY ? new PeerIdentity(PeerRole.WORKER, name) : this;
-    }
-
     @Override
     public String toString() {
         return SCHEME + role.text() + "/" + name;

@@ -32,7 +32,6 @@ class FrameDecoderTest {
     private static final List<Frame> FRAMES =
             List.of(
                     Frame.Hello.of(10, 1 << 20),
-                    Frame.Hello.of(10, 1 << 20).withBackground(true),
                     new Frame.PutBegin(1, SHARD, 65_537, HASH, new BlockCrcs(new int[] {-1, 5})),
                     new Frame.Write(1, -7, SHARD, 1 << 20, 65_536, 9, new BlockCrcs(new int[] {3})),
                     new Frame.Finish(1, -7, 65_545, HASH),
@@ -151,12 +150,12 @@ class FrameDecoderTest {
     void negotiatesNewestCommonVersion() {
         Frame.Hello now = Frame.Hello.of(10, 10);
         assertThat(now.negotiate(now)).isEqualTo(Frame.Hello.VERSION);
-        assertThat(now.negotiate(new Frame.Hello(9, 2, 1024, 1, 1, false)))
+        assertThat(now.negotiate(new Frame.Hello(9, 2, 1024, 1, 1)))
                 .isEqualTo(Frame.Hello.VERSION);
-        assertThatThrownBy(() -> now.negotiate(new Frame.Hello(3, 1, 1024, 1, 1, false)))
+        assertThatThrownBy(() -> now.negotiate(new Frame.Hello(3, 1, 1024, 1, 1)))
                 .isInstanceOf(ShardException.class)
                 .hasMessageContaining("1 to 3");
-        assertThatThrownBy(() -> now.negotiate(new Frame.Hello(9, 8, 1024, 1, 1, false)))
+        assertThatThrownBy(() -> now.negotiate(new Frame.Hello(9, 8, 1024, 1, 1)))
                 .isInstanceOf(ShardException.class)
                 .hasMessageContaining("8 to 9");
     }

@@ -23,25 +23,18 @@ final class PeerSession {
     private static final Logger LOG = LoggerFactory.getLogger(PeerSession.class);
 
     private final ShardServerContext scope;
-    private final PeerIdentity certified;
+    private final PeerIdentity peer;
     private final InFlightBudget budget;
     private final ConcurrentHashMap<Long, ServedUpload> uploads = new ConcurrentHashMap<>();
-    private volatile PeerIdentity peer;
     private volatile boolean closed;
 
     PeerSession(ShardServerContext scope, PeerIdentity peer) {
         this.scope = scope;
-        this.certified = peer;
         this.peer = peer;
         ServerLimits limits = scope.limits();
         budget =
                 new InFlightBudget(
                         limits.requestsPerConnectionMax(), limits.bytesPerConnectionMax());
-    }
-
-    /** Applies the client's HELLO, which precedes its requests. It changes no permission. */
-    void onHello(Frame.Hello hello) {
-        peer = hello.isBackground() ? certified.inBackground() : certified;
     }
 
     Frame.Hello hello() {
@@ -88,7 +81,7 @@ final class PeerSession {
 
     /** Returns a description of the request if the peer's role does not permit it. */
     private @Nullable String forbidden(Frame.RequestStart request) {
-        PeerRole role = certified.role();
+        PeerRole role = peer.role();
         return switch (request) {
             case Frame.PutBegin _, Frame.UploadStep _ -> role.mayPut() ? null : "store shards";
             case Frame.Get _ -> role.mayGet() ? null : "read shards";

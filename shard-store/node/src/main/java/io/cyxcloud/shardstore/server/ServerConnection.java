@@ -109,7 +109,6 @@ final class ServerConnection {
             close(e.failure(), e.reason());
             return false;
         }
-        session.onHello(hello);
         bodyBytesMax = hello.bodyBytesMax();
         lanes.forEach(lane -> lane.limitFrames(bodyBytesMax));
         return true;

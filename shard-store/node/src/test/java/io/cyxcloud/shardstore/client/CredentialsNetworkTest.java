@@ -197,8 +197,7 @@ class CredentialsNetworkTest {
                                 9_000,
                                 50,
                                 1_000,
-                                idleTimeoutMs,
-                                false),
+                                idleTimeoutMs),
                         gatewayTls,
                         threads,
                         new TransportConfig(

@@ -339,8 +339,7 @@ class ShardNetworkTest {
                 opened(
                         new ShardClient(
                                 new ShardClientConfig(
-                                        1, 1, 10, 2, 1 << 20, 3, 2_000, 5_000, 50, 1_000, 60_000,
-                                        false),
+                                        1, 1, 10, 2, 1 << 20, 3, 2_000, 5_000, 50, 1_000, 60_000),
                                 gatewayTls,
                                 threads,
                                 TransportConfig.of(transport)));
@@ -363,8 +362,7 @@ class ShardNetworkTest {
                 opened(
                         new ShardClient(
                                 new ShardClientConfig(
-                                        1, 1, 10, 8, 1 << 24, 8, 2_000, 1_500, 50, 1_000, 60_000,
-                                        false),
+                                        1, 1, 10, 8, 1 << 24, 8, 2_000, 1_500, 50, 1_000, 60_000),
                                 gatewayTls,
                                 threads,
                                 TransportConfig.of(transport)));
@@ -385,8 +383,7 @@ class ShardNetworkTest {
                 opened(
                         new ShardClient(
                                 new ShardClientConfig(
-                                        1, 1, 10, 8, 1 << 24, 8, 300, 9_000, 50, 1_000, 60_000,
-                                        false),
+                                        1, 1, 10, 8, 1 << 24, 8, 300, 9_000, 50, 1_000, 60_000),
                                 gatewayTls,
                                 threads,
                                 TransportConfig.of(transport)));
@@ -404,8 +401,7 @@ class ShardNetworkTest {
                 opened(
                         new ShardClient(
                                 new ShardClientConfig(
-                                        1, 1, 10, 8, 1 << 24, 8, 2_000, 9_000, 50, 1_000, 30,
-                                        false),
+                                        1, 1, 10, 8, 1 << 24, 8, 2_000, 9_000, 50, 1_000, 30),
                                 gatewayTls,
                                 threads,
                                 TransportConfig.of(transport)));

@@ -305,8 +305,7 @@ class ShardUploadTest {
         clients.add(
                 new ShardClient(
                         new ShardClientConfig(
-                                1, 1, 9, 128, 1 << 24, 4_096, 30_000, timeoutMs, 1, 9, 60_000,
-                                false),
+                                1, 1, 9, 128, 1 << 24, 4_096, 30_000, timeoutMs, 1, 9, 60_000),
                         tls,
                         threads,
                         new TransportConfig(

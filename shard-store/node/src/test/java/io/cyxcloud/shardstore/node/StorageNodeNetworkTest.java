@@ -163,7 +163,7 @@ final class StorageNodeNetworkTest {
     /** AUTO calls the node within the process. */
     @ParameterizedTest
     @EnumSource(Transport.class)
-    void onlyAGatewaysBackgroundClientIsServedAsAWorker(Transport transport) throws Exception {
+    void aClientIsServedInTheRoleOfItsCertificate(Transport transport) throws Exception {
         TestAuthority authority = new TestAuthority(directory);
         NodeEndpoint at = freeEndpoint();
         StorageNodeConfig config =
@@ -176,7 +176,7 @@ final class StorageNodeNetworkTest {
                         authority.issue("disk", "n1"));
         InMemoryShardEventSink log = new InMemoryShardEventSink();
         LocalNodes local = new LocalNodes();
-        List<String> roles = List.of("gateway", "gateway", "worker");
+        List<String> roles = List.of("gateway", "worker");
         try (NetThreads threads = new NetThreads(1, "test");
                 StorageNode _ =
                         StorageNode.start(
@@ -188,9 +188,7 @@ final class StorageNodeNetworkTest {
             for (int i = 0; i < roles.size(); i++) {
                 try (ShardClient client =
                         new ShardClient(
-                                i == 0
-                                        ? ShardClientConfig.standard()
-                                        : ShardClientConfig.background(),
+                                ShardClientConfig.standard(),
                                 authority.issue(roles.get(i), "c" + i),
                                 threads,
                                 TransportConfig.of(transport),
@@ -209,8 +207,7 @@ final class StorageNodeNetworkTest {
         }
         assertThat(log.events)
                 .map(event -> ((ShardMissing) event).reporter())
-                .containsExactlyInAnyOrder(
-                        "cyx://gateway/c0", "cyx://worker/c1", "cyx://worker/c2");
+                .containsExactlyInAnyOrder("cyx://gateway/c0", "cyx://worker/c1");
     }
 
     private static StorageNode start(StorageNodeConfig config, NetThreads threads)
