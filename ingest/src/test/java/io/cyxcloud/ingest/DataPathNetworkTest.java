@@ -82,7 +82,10 @@ class DataPathNetworkTest {
         }
         client =
                 new ShardClient(
-                        ShardClientConfig.standard(), certificates.issue("gateway", "g1"), threads, TransportConfig.of(Transport.AUTO));
+                        ShardClientConfig.standard(),
+                        certificates.issue("gateway", "g1"),
+                        threads,
+                        TransportConfig.of(Transport.AUTO));
         log = new SimulatedCluster(infos, random);
         transport = ShardTransport.of(client);
         path =

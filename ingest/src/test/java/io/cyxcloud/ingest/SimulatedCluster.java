@@ -333,7 +333,11 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
         Set<String> datacenters = new HashSet<>();
         order.forEach(node -> datacenters.add(node.location().datacenter()));
         var limits =
-                new SpreadLimits(storageClass.perDatacenterMax((int) datacenters.stream().filter(storageClass::allows).count()), total, perHostMax);
+                new SpreadLimits(
+                        storageClass.perDatacenterMax(
+                                (int) datacenters.stream().filter(storageClass::allows).count()),
+                        total,
+                        perHostMax);
         return new ChunkTarget(
                 7, order.subList(0, total), order.subList(total, order.size()), limits);
     }

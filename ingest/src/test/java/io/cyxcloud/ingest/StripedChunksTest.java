@@ -427,7 +427,8 @@ class StripedChunksTest {
                     .as("aligned for direct I/O")
                     .isZero();
             buffer.bytes().writeBytes(bytes);
-            assertThat(buffer.store(stream, new byte[] {7}, Long.MAX_VALUE).lengthBytes()).isEqualTo(3 * MIB + 2);
+            assertThat(buffer.store(stream, new byte[] {7}, Long.MAX_VALUE).lengthBytes())
+                    .isEqualTo(3 * MIB + 2);
         }
         awaitIdle();
         ChunkLocation location = location(stream);

@@ -21,7 +21,8 @@ public enum JobKind {
 
     /** Returns the id of a bucket's job. For an empty name, this is the prefix of all such ids. */
     public String id(String bucket) {
-        return name().toLowerCase(Locale.ROOT) + (this == REWRAP || isBuiltIn() ? "" : "/" + bucket);
+        return name().toLowerCase(Locale.ROOT)
+                + (this == REWRAP || isBuiltIn() ? "" : "/" + bucket);
     }
 
     /** Returns whether every cluster has one such job, which nobody starts, pauses or removes. */

@@ -183,8 +183,7 @@ public sealed interface ObjectCommand {
             String requestedBy,
             boolean bypassGovernance,
             RequestOrigin origin)
-            implements ForVersion {
-    }
+            implements ForVersion {}
 
     /**
      * Replaces the tags of a version.
@@ -636,8 +635,7 @@ public sealed interface ObjectCommand {
      */
     record ExpireUpload(
             CommandId commandId, BucketId bucket, String key, UploadId upload, RequestOrigin origin)
-            implements ForKey {
-    }
+            implements ForKey {}
 
     /**
      * Fences the bucket in this partition, so that new writes are rejected. The reply reports

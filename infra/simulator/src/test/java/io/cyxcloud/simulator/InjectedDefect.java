@@ -130,7 +130,8 @@ enum InjectedDefect {
             new ProductionRules(plan) {
                 @Override
                 RepairLoad load() {
-                    return new RepairLoad(new RepairBudget(1 << 20, 1 << 20, 1L << 50, 1L << 50, Long.MAX_VALUE));
+                    return new RepairLoad(
+                            new RepairBudget(1 << 20, 1 << 20, 1L << 50, 1L << 50, Long.MAX_VALUE));
                 }
             }),
     IGNORES_PER_NODE_BUDGET(plan ->

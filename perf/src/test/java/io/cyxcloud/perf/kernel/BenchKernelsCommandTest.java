@@ -66,8 +66,7 @@ class BenchKernelsCommandTest {
     @Test
     void listsKernelsAndRejectsUnknownFilter() {
         assertThat(run("--list", "--filter=blake3/64-kib/bouncy")).isZero();
-        assertThat(out.toString())
-                .isEqualTo("blake3/64-kib/bouncycastle" + System.lineSeparator());
+        assertThat(out.toString()).isEqualTo("blake3/64-kib/bouncycastle" + System.lineSeparator());
         assertThat(run("--filter=no such")).isEqualTo(2);
         assertThat(err.toString()).contains("'no such'", "--list");
     }

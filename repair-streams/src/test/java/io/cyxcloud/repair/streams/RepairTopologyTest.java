@@ -67,7 +67,8 @@ class RepairTopologyTest {
     private static final long NOW_MS = 1_000_000;
 
     @TempDir private Path directory;
-    private final RepairLoad load = new RepairLoad(new RepairBudget(3, 3, 1 << 20, 1 << 20, Long.MAX_VALUE));
+    private final RepairLoad load =
+            new RepairLoad(new RepairBudget(3, 3, 1 << 20, 1 << 20, Long.MAX_VALUE));
     private ClusterMap map = map();
     private TopologyTestDriver driver;
     private TestInputTopic<byte[], byte[]> chunkEvents;

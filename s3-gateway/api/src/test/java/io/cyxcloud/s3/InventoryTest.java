@@ -254,8 +254,14 @@ class InventoryTest {
     private DueReport due() {
         BucketInventories stored =
                 BucketInventories.decode(
-                        metadata.setting("stock", BucketSetting.INVENTORY).orElseThrow().document());
-        assertThat(metadata.buckets(new FindBuckets("", "", null, 9, InventorySchedule.INDEX_KEY)).rows())
+                        metadata.setting("stock", BucketSetting.INVENTORY)
+                                .orElseThrow()
+                                .document());
+        assertThat(
+                        metadata.buckets(
+                                        new FindBuckets(
+                                                "", "", null, 9, InventorySchedule.INDEX_KEY))
+                                .rows())
                 .extracting(BucketRow::name)
                 .contains("stock");
         return InventorySchedule.latest(SOURCE, "stock", stored, System.currentTimeMillis())

@@ -53,7 +53,8 @@ class PolicyEvaluationCountTest {
                 TestGateways.dispatcher(
                         addressing, MemoryBackend.of(placement.metadata(), masterKey, false));
         otherDispatcher =
-                TestGateways.dispatcher(addressing, MemoryBackend.of(otherGateway, masterKey, false));
+                TestGateways.dispatcher(
+                        addressing, MemoryBackend.of(otherGateway, masterKey, false));
         createBucket(POLICY);
         evaluations("PUT", "/open/k");
     }

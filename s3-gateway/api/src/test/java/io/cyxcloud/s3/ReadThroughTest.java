@@ -78,7 +78,9 @@ class ReadThroughTest implements ReadThrough.Source {
         status("PUT", "source/plain", Map.of());
         status("PUT", "plain", Map.of());
         ReadThrough attached = (_, _) -> Optional.of(this);
-        gateway = TestGateways.dispatcher(addressing, RecordCopy.with(backend, "readThrough", attached));
+        gateway =
+                TestGateways.dispatcher(
+                        addressing, RecordCopy.with(backend, "readThrough", attached));
     }
 
     @ParameterizedTest

@@ -60,7 +60,10 @@ class TrustedProxyIT {
         TrustedProxies proxies = TrustedProxies.parse(List.of(proxy), "x-forwarded");
         LoopbackGateway gateway =
                 new LoopbackGateway(
-                        directory, Probes.NONE, config -> ConfigChanges.apply(config, Map.of("proxies", proxies)), log::add);
+                        directory,
+                        Probes.NONE,
+                        config -> ConfigChanges.apply(config, Map.of("proxies", proxies)),
+                        log::add);
         gateway.client().createBucket(b -> b.bucket("proxied"));
         gateway.client().putBucketPolicy(b -> b.bucket("proxied").policy(POLICY));
         return gateway;

@@ -1,8 +1,5 @@
 package io.cyxcloud.admin.status;
 
-import io.cyxcloud.admin.status.core.RejectionsFold;
-import io.cyxcloud.events.node.MembershipCommand.ReportRejectedWrites;
-import io.cyxcloud.events.node.MembershipCommand;
 import static io.cyxcloud.admin.status.StatusSource.await;
 
 import io.cyxcloud.admin.quarantine.QuarantineLog;
@@ -15,6 +12,7 @@ import io.cyxcloud.admin.status.core.NodeSpace;
 import io.cyxcloud.admin.status.core.NodeStatus;
 import io.cyxcloud.admin.status.core.NodesFold;
 import io.cyxcloud.admin.status.core.RedundancySummary;
+import io.cyxcloud.admin.status.core.RejectionsFold;
 import io.cyxcloud.admin.status.core.RepairInFlight;
 import io.cyxcloud.admin.status.core.RepairsFold;
 import io.cyxcloud.admin.status.core.StoredTotals;
@@ -29,6 +27,8 @@ import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RecordRates;
 import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.node.MembershipCommand;
+import io.cyxcloud.events.node.MembershipCommand.ReportRejectedWrites;
 import io.cyxcloud.events.purge.PurgeEvent;
 import io.cyxcloud.events.purge.PurgeState;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;

@@ -82,7 +82,8 @@ final class AnalystCommand implements Callable<Integer> {
                         : AuthorityAccess.in(absolute(dir));
         String bootstrap =
                 authority.server().isPresent()
-                        ? LogReplicas.externalServers(ServerOptions.admin(authority.server()).roster())
+                        ? LogReplicas.externalServers(
+                                ServerOptions.admin(authority.server()).roster())
                         : kafka.bootstrapServers();
         TlsFiles files = authority.issue(analyst, List.of(), output);
         PrintWriter out = spec.commandLine().getOut();

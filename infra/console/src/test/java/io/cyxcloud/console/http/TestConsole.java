@@ -47,7 +47,10 @@ final class TestConsole implements AutoCloseable, AuditTrail {
 
     Authenticator authenticator() {
         return new Authenticator(
-                keys, Regions.of("us-east-1"), TrustedProxies.NONE, () -> Instant.now().plusMillis(aheadMs.get()));
+                keys,
+                Regions.of("us-east-1"),
+                TrustedProxies.NONE,
+                () -> Instant.now().plusMillis(aheadMs.get()));
     }
 
     URI uri(String path) {

@@ -217,8 +217,7 @@ class JobsIT {
                             .isEqualTo(KEYS.subList(0, KEYS.size() - 1));
             case PACKING, TRANSITIONS ->
                     assertThat(own.get(bucket(kind), KEYS.getFirst())).isEqualTo(KEYS.getFirst());
-            case INVENTORY ->
-                    assertThat(job(kind).progress().problem()).isEmpty();
+            case INVENTORY -> assertThat(job(kind).progress().problem()).isEmpty();
         }
         if (hasRate(kind)) {
             ParallelKeys.forEach(
@@ -259,7 +258,8 @@ class JobsIT {
     void builtInJobsAreListedButCannotBeStopped() {
         assertThat(command()).contains("packing: ", "transitions: ", "inventory: ");
         String id = id(JobKind.PACKING);
-        assertThatThrownBy(() -> own.admin().call(JobApi.UPDATE, new JobApi.JobUpdate(id, true, null)))
+        assertThatThrownBy(
+                        () -> own.admin().call(JobApi.UPDATE, new JobApi.JobUpdate(id, true, null)))
                 .hasMessageContaining("built in");
         assertThatThrownBy(() -> own.admin().call(JobApi.CANCEL, new JobApi.JobId(id)))
                 .hasMessageContaining("built in");
@@ -412,7 +412,10 @@ class JobsIT {
                             case REWRAP -> job.state() == JobState.FINISHED;
                             case PACKING -> firstVersion(kind).body() instanceof ObjectBody.Packed;
                             case TRANSITIONS ->
-                                    firstVersion(kind).attributes().storageClass().equals("GLACIER");
+                                    firstVersion(kind)
+                                            .attributes()
+                                            .storageClass()
+                                            .equals("GLACIER");
                             case INVENTORY -> reportCount == 3;
                         });
     }

@@ -1,6 +1,5 @@
 package io.cyxcloud.machine.log;
 
-import java.util.Optional;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.ingest.error.IngestException;
@@ -8,6 +7,7 @@ import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.log.BrokerDisk;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.cyxcloud.runtime.wiring;
 
-import io.cyxcloud.events.integrity.AlertKind;
-import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;

@@ -1,8 +1,7 @@
 package io.cyxcloud.server.roles;
 
-import java.util.stream.Stream;
-import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.access.AccessRecord;
+import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.log.AuditLog;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.value.StorageClass;
@@ -67,6 +66,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

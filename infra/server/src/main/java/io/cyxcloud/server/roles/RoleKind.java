@@ -1,6 +1,5 @@
 package io.cyxcloud.server.roles;
 
-import java.lang.management.ManagementFactory;
 import io.cyxcloud.kafka.broker.BrokerServer;
 import io.cyxcloud.kafka.recovery.ReplicaFiles;
 import io.cyxcloud.runtime.config.CyxConfig;
@@ -9,6 +8,7 @@ import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.runtime.metrics.ProcessMonitor;
 import io.cyxcloud.runtime.process.StartupWatch;
+import java.lang.management.ManagementFactory;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

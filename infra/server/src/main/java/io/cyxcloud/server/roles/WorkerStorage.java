@@ -2,6 +2,7 @@ package io.cyxcloud.server.roles;
 
 import io.cyxcloud.ingest.DataPath;
 import io.cyxcloud.ingest.api.IngestConfig;
+import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.jobs.engine.JobSecrets;
@@ -17,6 +18,7 @@ import io.cyxcloud.runtime.wiring.PlacedChunkDirectory;
 import io.cyxcloud.s3.acl.core.Ownership;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.auth.core.Credentials;
+import io.cyxcloud.s3.identity.UserCredentials;
 import io.cyxcloud.s3.inventory.InventoryWriter;
 import io.cyxcloud.s3.inventory.core.InventorySchedule.DueReport;
 import io.cyxcloud.s3.request.Backend;
@@ -46,9 +48,10 @@ final class WorkerStorage implements AutoCloseable {
         this.ingest = GatewayRole.ingest(config.ingest());
         RootCredentials root = RootCredentials.read(config.gateway().credentials());
         this.credentials =
-                Credentials.of(
+                new UserCredentials(
                         Credential.root(
-                                root.accessKey(), root.secret(), RootCredentials.OWNER_ID, "root"));
+                                root.accessKey(), root.secret(), RootCredentials.OWNER_ID, "root"),
+                        new SecretCipher(context.keys(config)));
         this.nodes = opened.add(context.shardClient(config));
         this.sources =
                 opened.add(

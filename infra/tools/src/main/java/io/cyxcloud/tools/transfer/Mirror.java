@@ -164,8 +164,8 @@ public final class Mirror {
 
     /**
      * Returns whether the next write must change the stamp, which it need not do within one tick;
-     * see Git's "racy-git". A download's ctime is always recent, but it gets its object's time, and a
-     * write would replace that.
+     * see Git's "racy-git". A download's ctime is always recent, but it gets its object's time, and
+     * a write would replace that.
      */
     private boolean isSettled(ContentMatch match) {
         FileStamp file = match.file();

@@ -107,8 +107,9 @@ public final class Moves {
                 Transfers.requireFile(file);
                 // Deleting a hard link changes the stamp of the others, and would fail their
                 // uploads.
-                synchronized (inodeLocks.computeIfAbsent(
-                        FileStamp.read(file).inode(), _ -> new Object())) {
+                synchronized (
+                        inodeLocks.computeIfAbsent(
+                                FileStamp.read(file).inode(), _ -> new Object())) {
                     transfers.upload(file, to, item, progress);
                     Files.delete(file);
                 }

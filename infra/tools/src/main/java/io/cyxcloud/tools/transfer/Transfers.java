@@ -253,8 +253,8 @@ public final class Transfers {
     }
 
     /**
-     * Throws if a file has lost the content of its object. Links, and file systems that ignore case,
-     * give a file several names, so writing or deleting one name can change another.
+     * Throws if a file has lost the content of its object. Links, and file systems that ignore
+     * case, give a file several names, so writing or deleting one name can change another.
      */
     void requireIntact(
             TransferLocation from, TransferLocation to, Map<String, ContentMatch> copies) {
@@ -359,18 +359,18 @@ public final class Transfers {
                 item,
                 progress,
                 context ->
-                    switch (target) {
-                        case Local(Path file) ->
-                                download(new FileCopier(bucket, context), original, file, item);
-                        case Remote to -> {
-                            requireCopyable(from, original, to);
-                            RemoteBucket into = endpoint.bucket(to.bucket());
-                            yield write(
-                                    new VersionCopier(bucket, into, path, overrides(), context),
-                                    original,
-                                    to.key());
-                        }
-                    });
+                        switch (target) {
+                            case Local(Path file) ->
+                                    download(new FileCopier(bucket, context), original, file, item);
+                            case Remote to -> {
+                                requireCopyable(from, original, to);
+                                RemoteBucket into = endpoint.bucket(to.bucket());
+                                yield write(
+                                        new VersionCopier(bucket, into, path, overrides(), context),
+                                        original,
+                                        to.key());
+                            }
+                        });
     }
 
     private static ContentMatch download(
@@ -463,13 +463,14 @@ public final class Transfers {
             TransferProgress progress,
             Function<CopyContext, ContentMatch> copy) {
         AtomicLong counted = new AtomicLong();
-        ContentMatch match = copy.apply(
-                context(
-                        sizeBytes -> {
-                            counted.addAndGet(sizeBytes);
-                            progress.addBytes(sizeBytes);
-                        },
-                        (key, text) -> progress.printLine(key + ": " + text)));
+        ContentMatch match =
+                copy.apply(
+                        context(
+                                sizeBytes -> {
+                                    counted.addAndGet(sizeBytes);
+                                    progress.addBytes(sizeBytes);
+                                },
+                                (key, text) -> progress.printLine(key + ": " + text)));
         progress.addBytes(item.sizeBytes() - counted.get());
         return match;
     }

@@ -294,7 +294,9 @@ class TransfersTest {
 
     @Test
     void aDamagedCacheIsReplacedAndAnUnusedOneRemoved() throws IOException {
-        Path unused = Files.setLastModifiedTime(Files.createFile(cache.resolve("x")), FileTime.fromMillis(1));
+        Path unused =
+                Files.setLastModifiedTime(
+                        Files.createFile(cache.resolve("x")), FileTime.fromMillis(1));
         isEncrypted.set(true);
         Files.writeString(file, "1");
         assertThat(mirror(new Local(tree), BUCKET)).isOne();
@@ -435,7 +437,11 @@ class TransfersTest {
                 .filter(one -> one.getKey().startsWith(prefix))
                 .map(one ->
                         "<Contents><Key>%s</Key><ETag>%s</ETag><Size>%d</Size><LastModified>%s</LastModified></Contents>"
-                                .formatted(one.getKey(), etag(one.getKey()), one.getValue().length(), listedTime))
+                                .formatted(
+                                        one.getKey(),
+                                        etag(one.getKey()),
+                                        one.getValue().length(),
+                                        listedTime))
                 .collect(Collectors.joining("", "<R><IsTruncated>false</IsTruncated>", "</R>"));
     }
 }

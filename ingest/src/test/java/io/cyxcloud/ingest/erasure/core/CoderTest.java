@@ -52,8 +52,7 @@ class CoderTest {
                     IntStream.range(0, rows)
                             .mapToObj(row -> segment(arena, size, kind).copyFrom(expected[row]))
                             .toArray(MemorySegment[]::new);
-            new ScalarMultiplication(coefficients)
-                    .run(inputs, expected, offset, length);
+            new ScalarMultiplication(coefficients).run(inputs, expected, offset, length);
             coder.prepare(coefficients).run(inputs, actual, offset, length);
             for (int row = 0; row < rows; row++) {
                 assertThat(actual[row].mismatch(expected[row]))

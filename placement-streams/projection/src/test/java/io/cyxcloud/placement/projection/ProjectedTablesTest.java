@@ -237,7 +237,8 @@ class ProjectedTablesTest {
             assertThat(tables.rows()).isEqualTo(before);
 
             String derived = Topics.OBJECT_EVENTS.name();
-            log.replaceAll((of, _) -> new Position(of.topic().equals(derived) ? "new" : "id", 1, 0));
+            log.replaceAll(
+                    (of, _) -> new Position(of.topic().equals(derived) ? "new" : "id", 1, 0));
             assertThat(tables.resume(log).values()).containsOnly(0L);
             assertThat(tables.query("select key from objects")).isEmpty();
             assertThat(tables.positions()).isEqualTo(log);

@@ -1,6 +1,5 @@
 package io.cyxcloud.placement.membership;
 
-import io.cyxcloud.events.node.MembershipCommand.ReportRejectedWrites;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.NodesDown;
 import io.cyxcloud.events.codec.AvroCodec;
@@ -9,6 +8,7 @@ import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.node.MembershipCommand;
 import io.cyxcloud.events.node.MembershipCommand.AdminCommand;
 import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
+import io.cyxcloud.events.node.MembershipCommand.ReportRejectedWrites;
 import io.cyxcloud.events.node.MembershipCommand.ReportUnreachable;
 import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.node.NodeEvent.AdminCommandDecided;

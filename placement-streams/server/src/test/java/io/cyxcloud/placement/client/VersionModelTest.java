@@ -211,7 +211,9 @@ class VersionModelTest {
         }
         if (bucket.lock && random.nextBoolean()) {
             bucket.defaultRetention =
-                    random.nextBoolean() ? null : new DefaultRetention(LockMode.GOVERNANCE, 1, 0, null);
+                    random.nextBoolean()
+                            ? null
+                            : new DefaultRetention(LockMode.GOVERNANCE, 1, 0, null);
             assertThat(
                             metadata.execute(
                                     new SetObjectLock(

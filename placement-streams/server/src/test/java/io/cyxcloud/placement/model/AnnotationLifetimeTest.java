@@ -142,7 +142,13 @@ final class AnnotationLifetimeTest {
         assertThat(
                         at.metadata.execute(
                                 new EraseObject(
-                                        at.command(), at.bucket, "k", version, "test", false, RequestOrigin.UNKNOWN)))
+                                        at.command(),
+                                        at.bucket,
+                                        "k",
+                                        version,
+                                        "test",
+                                        false,
+                                        RequestOrigin.UNKNOWN)))
                 .isInstanceOf(ObjectAccepted.class);
         StreamId sharedPack = shared.getFirst().pack();
         assertThat(at.candidates(CompactionReason.PURGE)).containsExactly(sharedPack);
@@ -336,7 +342,13 @@ final class AnnotationLifetimeTest {
         assertThat(
                         at.metadata.execute(
                                 new EraseObject(
-                                        at.command(), at.bucket, "k", other, "test", false, RequestOrigin.UNKNOWN)))
+                                        at.command(),
+                                        at.bucket,
+                                        "k",
+                                        other,
+                                        "test",
+                                        false,
+                                        RequestOrigin.UNKNOWN)))
                 .isInstanceOf(ObjectAccepted.class);
 
         assertThat(at.metadata.annotationsAsOf(at.bucket, "k", original, thenMs))

@@ -116,7 +116,14 @@ final class CloneLifetimeTest {
         BucketId newer = clones.snapshot(at.bucket, "newer");
         at.delete("k");
         at.metadata.execute(
-                new EraseObject(at.command(), at.bucket, "k", first.name(), "test", false, RequestOrigin.UNKNOWN));
+                new EraseObject(
+                        at.command(),
+                        at.bucket,
+                        "k",
+                        first.name(),
+                        "test",
+                        false,
+                        RequestOrigin.UNKNOWN));
         at.advance(30);
         assertThat(at.metadata.object(older, "k")).isEmpty();
         assertThat(at.metadata.object(newer, "k")).isPresent();
@@ -215,7 +222,13 @@ final class CloneLifetimeTest {
                         at.metadata
                                 .execute(
                                         new EraseObject(
-                                                at.command(), at.bucket, "k", name, "test", false, RequestOrigin.UNKNOWN))
+                                                at.command(),
+                                                at.bucket,
+                                                "k",
+                                                name,
+                                                "test",
+                                                false,
+                                                RequestOrigin.UNKNOWN))
                                 .toString())
                 .contains("purge all versions");
     }

@@ -279,7 +279,9 @@ final class CloneModelTest {
     }
 
     private void erase(BucketId bucket, String key) {
-        at.metadata.execute(new EraseObject(at.command(), bucket, key, null, "test", false, RequestOrigin.UNKNOWN));
+        at.metadata.execute(
+                new EraseObject(
+                        at.command(), bucket, key, null, "test", false, RequestOrigin.UNKNOWN));
         objects(bucket).remove(key);
         snapshotsOf(bucket).forEach(snapshot -> objects(snapshot).remove(key));
         for (int partition = 0; partition < PackFixture.OBJECT_PARTITIONS; partition++) {

@@ -550,7 +550,9 @@ class NodeFailureModelTest {
         }
         long longAgo = Math.max(1, nowMs - LIMITS.horizonMs());
         streams.append(
-                new StreamReleased(id.stream(), new OwnerId(Given.id(1)), 0, step, longAgo, false, 0, null), nowMs);
+                new StreamReleased(
+                        id.stream(), new OwnerId(Given.id(1)), 0, step, longAgo, false, 0, null),
+                nowMs);
         model.forEach((other, chunk) -> {
             if (other.stream().equals(id.stream())) {
                 chunk.released = true;

@@ -242,7 +242,9 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     }
 
     void erase(String key) {
-        metadata.execute(new EraseObject(command(), bucket, key, null, "test", false, RequestOrigin.UNKNOWN));
+        metadata.execute(
+                new EraseObject(
+                        command(), bucket, key, null, "test", false, RequestOrigin.UNKNOWN));
     }
 
     ObjectRow current(String key) {

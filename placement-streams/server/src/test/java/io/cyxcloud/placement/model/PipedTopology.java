@@ -71,7 +71,8 @@ final class PipedTopology implements AutoCloseable {
                         new ListeningClock());
         driver =
                 new TopologyTestDriver(
-                        PlacementTopology.build(served, limits, SourceSeek.UNSUPPORTED, TemporaryStores::named),
+                        PlacementTopology.build(
+                                served, limits, SourceSeek.UNSUPPORTED, TemporaryStores::named),
                         properties,
                         Instant.ofEpochMilli(1_000_000));
     }

@@ -89,7 +89,13 @@ public final class RandomCommands {
     private ObjectCommand versionCommand(CommandId id, String key, int number) {
         return switch (random.nextInt(14)) {
             case 12 -> new ExpireVersion(id, Given.BUCKET, key, name());
-            case 13 -> new ExpireUpload(id, Given.BUCKET, key, Given.upload(1 + random.nextInt(4)), RequestOrigin.UNKNOWN);
+            case 13 ->
+                    new ExpireUpload(
+                            id,
+                            Given.BUCKET,
+                            key,
+                            Given.upload(1 + random.nextInt(4)),
+                            RequestOrigin.UNKNOWN);
             case 0 ->
                     new ApplyBucketRules(
                             id,

@@ -149,7 +149,14 @@ final class RewrapTest {
 
         ObjectReply reply =
                 at.metadata.execute(
-                        new EraseObject(at.command(), at.bucket, "key", first, "test", false, RequestOrigin.UNKNOWN));
+                        new EraseObject(
+                                at.command(),
+                                at.bucket,
+                                "key",
+                                first,
+                                "test",
+                                false,
+                                RequestOrigin.UNKNOWN));
 
         assertThat(((ObjectRejected) reply).detail()).contains("shares the same data");
     }

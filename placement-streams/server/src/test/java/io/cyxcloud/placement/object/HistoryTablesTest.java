@@ -62,7 +62,16 @@ class HistoryTablesTest {
                 new DeleteObject(
                         Given.command(3), Given.BUCKET, "a", new Always(), 1, null, false));
         apply(400, inline(4, "a"));
-        apply(500, new EraseObject(Given.command(6), Given.BUCKET, "a", null, "me", false, RequestOrigin.UNKNOWN));
+        apply(
+                500,
+                new EraseObject(
+                        Given.command(6),
+                        Given.BUCKET,
+                        "a",
+                        null,
+                        "me",
+                        false,
+                        RequestOrigin.UNKNOWN));
         for (long timeMs : new long[] {100, 250, 450, 500}) {
             assertThat(versionAt("a", timeMs)).isZero();
         }

@@ -104,7 +104,8 @@ class ReplayedPartitionTest {
         properties.put(StreamsConfig.STATE_DIR_CONFIG, directory.resolve("live").toString());
         driver =
                 new TopologyTestDriver(
-                        PlacementTopology.build(served, LIMITS, SourceSeek.UNSUPPORTED, TemporaryStores::named),
+                        PlacementTopology.build(
+                                served, LIMITS, SourceSeek.UNSUPPORTED, TemporaryStores::named),
                         properties,
                         Instant.ofEpochMilli(T0));
         streamEvents =

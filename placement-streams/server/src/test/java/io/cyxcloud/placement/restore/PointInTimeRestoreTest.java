@@ -221,7 +221,13 @@ class PointInTimeRestoreTest {
         var _ =
                 metadata.execute(
                         new EraseObject(
-                                Given.command(++number), Given.BUCKET, key, null, "me", false, RequestOrigin.UNKNOWN));
+                                Given.command(++number),
+                                Given.BUCKET,
+                                key,
+                                null,
+                                "me",
+                                false,
+                                RequestOrigin.UNKNOWN));
     }
 
     /** If the as-of listing misses a key, the restore must not delete that key. */

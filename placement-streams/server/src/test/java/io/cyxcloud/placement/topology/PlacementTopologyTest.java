@@ -131,8 +131,7 @@ class PlacementTopologyTest {
                 new TopologyTestDriver(
                         PlacementTopology.build(
                                 served,
-                                new FoldLimits(
-                                        MembershipLimits.DEFAULT, GARBAGE, 1, 1, ticks::add),
+                                new FoldLimits(MembershipLimits.DEFAULT, GARBAGE, 1, 1, ticks::add),
                                 SourceSeek.UNSUPPORTED,
                                 TemporaryStores::named),
                         properties,

@@ -109,7 +109,8 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
             // The rename changes the ctime. Any other difference is the work of another writer.
             FileStamp moved = FileStamp.read(absolute);
             return new ContentMatch(
-                    List.of(version.listed().etag()), moved.equalsButCtime(written) ? moved : written);
+                    List.of(version.listed().etag()),
+                    moved.equalsButCtime(written) ? moved : written);
         } finally {
             Files.deleteIfExists(partial);
         }

@@ -43,7 +43,9 @@ public record ListedContent(RemoteBucket bucket, String key, String etag, long s
         }
     }
 
-    /** Returns whether a regular file has this content, and has kept its stamp while it was read. */
+    /**
+     * Returns whether a regular file has this content, and has kept its stamp while it was read.
+     */
     public boolean matches(Path file, FileStamp stamp) throws IOException {
         if (sizeBytes != stamp.sizeBytes()) {
             return false;

@@ -223,7 +223,10 @@ public final class JobRun {
             Optional.ofNullable(work).ifPresent(JobWork::close);
             save(true);
             // A built-in job is left whenever it becomes idle.
-            LOG.atLevel(isReplaced || (problem.isEmpty() && !isBuiltIn()) ? Level.INFO : Level.DEBUG)
+            LOG.atLevel(
+                            isReplaced || (problem.isEmpty() && !isBuiltIn())
+                                    ? Level.INFO
+                                    : Level.DEBUG)
                     .log("left the job {} in epoch {}", claimed.id(), claimed.lease().epoch());
         } catch (InterruptedException | RuntimeException e) {
             LOG.warn("cannot release the job {}; it resumes later: {}", claimed.id(), e.toString());

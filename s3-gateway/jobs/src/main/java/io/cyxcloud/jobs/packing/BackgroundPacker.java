@@ -84,7 +84,8 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
                                                 buckets,
                                                 counts)
                                         .run();
-                return new Outcome(attempt("lifecycle transitions", pass, fenced, counts), 0, false);
+                return new Outcome(
+                        attempt("lifecycle transitions", pass, fenced, counts), 0, false);
             }
         };
     }

@@ -137,7 +137,9 @@ final class PackingPass {
     static boolean hasWork(PackerConfig config, Metadata metadata, long nowMs, long logMs) {
         for (int partition = 0; partition < metadata.objectPartitions(); partition++) {
             long beforeMs = nowMs - config.after().toMillis();
-            if (!metadata.inlineVersions(partition, beforeMs, Bytes.EMPTY, 1).versions().isEmpty()) {
+            if (!metadata.inlineVersions(partition, beforeMs, Bytes.EMPTY, 1)
+                    .versions()
+                    .isEmpty()) {
                 return true;
             }
         }

@@ -95,7 +95,12 @@ class BuiltInJobTest {
 
         var command =
                 new BucketCommand.CreateBucket(
-                        new CommandId(UUID.randomUUID()), "b", new BucketId(UUID.randomUUID()), "o", "", 0);
+                        new CommandId(UUID.randomUUID()),
+                        "b",
+                        new BucketId(UUID.randomUUID()),
+                        "o",
+                        "",
+                        0);
         assertThatThrownBy(() -> former.execute(command)).hasMessageContaining("no longer runs");
     }
 

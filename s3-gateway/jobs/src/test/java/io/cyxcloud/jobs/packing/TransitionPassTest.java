@@ -167,7 +167,16 @@ class TransitionPassTest {
         var _ = put("k", parts());
         transitionTo("GLACIER");
         path.afterCopy =
-                () -> metadata.execute(new EraseObject(id(), BUCKET, "k", null, "test", false, RequestOrigin.UNKNOWN));
+                () ->
+                        metadata.execute(
+                                new EraseObject(
+                                        id(),
+                                        BUCKET,
+                                        "k",
+                                        null,
+                                        "test",
+                                        false,
+                                        RequestOrigin.UNKNOWN));
 
         run();
 
@@ -194,7 +203,8 @@ class TransitionPassTest {
 
     private void run() throws IOException {
         var bucket =
-                new BucketRow("bucket", BUCKET, "owner", "", 0, new BucketState.BucketActive(), id());
+                new BucketRow(
+                        "bucket", BUCKET, "owner", "", 0, new BucketState.BucketActive(), id());
         new TransitionPass(CONFIG, metadata, path, path, Map.of(BUCKET, bucket), counts).run();
     }
 

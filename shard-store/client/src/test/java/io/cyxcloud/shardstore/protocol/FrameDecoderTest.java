@@ -150,8 +150,7 @@ class FrameDecoderTest {
     void negotiatesNewestCommonVersion() {
         Frame.Hello now = Frame.Hello.of(10, 10);
         assertThat(now.negotiate(now)).isEqualTo(Frame.Hello.VERSION);
-        assertThat(now.negotiate(new Frame.Hello(9, 2, 1024, 1, 1)))
-                .isEqualTo(Frame.Hello.VERSION);
+        assertThat(now.negotiate(new Frame.Hello(9, 2, 1024, 1, 1))).isEqualTo(Frame.Hello.VERSION);
         assertThatThrownBy(() -> now.negotiate(new Frame.Hello(3, 1, 1024, 1, 1)))
                 .isInstanceOf(ShardException.class)
                 .hasMessageContaining("1 to 3");

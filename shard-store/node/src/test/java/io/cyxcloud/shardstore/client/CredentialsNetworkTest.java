@@ -187,17 +187,7 @@ class CredentialsNetworkTest {
         ShardClient client =
                 new ShardClient(
                         new ShardClientConfig(
-                                1,
-                                1,
-                                10,
-                                8,
-                                1 << 24,
-                                8,
-                                2_000,
-                                9_000,
-                                50,
-                                1_000,
-                                idleTimeoutMs),
+                                1, 1, 10, 8, 1 << 24, 8, 2_000, 9_000, 50, 1_000, idleTimeoutMs),
                         gatewayTls,
                         threads,
                         new TransportConfig(

@@ -52,9 +52,7 @@ public final class RemnantReport {
                                                     .mapToLong(Remnant::untilMs)
                                                     .max()
                                                     .orElseThrow()));
-            case SHARED ->
-                    "a worker to move the other objects out of packs (%d)"
-                            .formatted(count);
+            case SHARED -> "a worker to move the other objects out of packs (%d)".formatted(count);
             case RETAINED -> "the release of unused streams (%d)".formatted(count);
             case DELETING -> "shards to be deleted on " + nodes(remnants, map);
         };

@@ -253,7 +253,8 @@ class ChunkFoldTest {
         for (int i = 0; i < 5; i++) {
             var _ = when(stored(i, i));
         }
-        assertThat(ChunkHealthEvaluator.health(row, UnavailableNodes.down(down))).isEqualTo(new ChunkHealth(List.of(), 5));
+        assertThat(ChunkHealthEvaluator.health(row, UnavailableNodes.down(down)))
+                .isEqualTo(new ChunkHealth(List.of(), 5));
         assertThat(whenChecked()).containsExactly(Given.degraded(CHUNK, List.of(5), 5));
         assertThat(whenChecked()).as("again").isEmpty();
         assertThat(when(redirected(5, 5, 9))).as("redirected").isEmpty();

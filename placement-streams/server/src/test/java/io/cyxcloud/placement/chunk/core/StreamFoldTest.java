@@ -66,7 +66,14 @@ class StreamFoldTest {
                 StreamFold.apply(
                         row,
                         new StreamReleased(
-                                STREAM, new OwnerId(Given.id(owner)), partition, offset, atMs, false, 0, null),
+                                STREAM,
+                                new OwnerId(Given.id(owner)),
+                                partition,
+                                offset,
+                                atMs,
+                                false,
+                                0,
+                                null),
                         LIMITS);
     }
 

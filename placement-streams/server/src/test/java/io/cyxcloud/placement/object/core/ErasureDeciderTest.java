@@ -54,7 +54,14 @@ class ErasureDeciderTest {
             ObjectState state, @Nullable VersionName version, boolean bypassGovernance) {
         return ObjectDecider.decide(
                 state,
-                new EraseObject(command(99), BUCKET, "k", version, "somebody", bypassGovernance, RequestOrigin.UNKNOWN),
+                new EraseObject(
+                        command(99),
+                        BUCKET,
+                        "k",
+                        version,
+                        "somebody",
+                        bypassGovernance,
+                        RequestOrigin.UNKNOWN),
                 LOG_MS);
     }
 

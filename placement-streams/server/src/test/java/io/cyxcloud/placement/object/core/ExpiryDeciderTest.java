@@ -228,7 +228,8 @@ class ExpiryDeciderTest {
                                 Given.TEMPLATE,
                                 2_000,
                                 RequestOrigin.UNKNOWN));
-        ExpireUpload expire = new ExpireUpload(command(99), BUCKET, "k", upload(1), RequestOrigin.UNKNOWN);
+        ExpireUpload expire =
+                new ExpireUpload(command(99), BUCKET, "k", upload(1), RequestOrigin.UNKNOWN);
         assertThat(when(state, expire, 2_999)).isEmpty();
         assertThat(when(state, expire, 3_000))
                 .containsExactly(

@@ -107,7 +107,8 @@ class StreamReferencesTest {
     }
 
     private static StreamEvent released(long stream, OwnerId owner) {
-        return new StreamReleased(new StreamId(Given.id(stream)), owner, 3, 77, 5_000, false, 0, null);
+        return new StreamReleased(
+                new StreamId(Given.id(stream)), owner, 3, 77, 5_000, false, 0, null);
     }
 
     private static OwnerId version(long number) {
@@ -153,7 +154,16 @@ class StreamReferencesTest {
         ObjectRow past = requireNonNull(state.row());
         var _ = commit(2);
         state = state.withHistory(new KeyHistory(List.of(past, past), Set.of(), 0));
-        assertThat(when(new EraseObject(Given.command(3), Given.BUCKET, "k", null, "me", false, RequestOrigin.UNKNOWN)))
+        assertThat(
+                        when(
+                                new EraseObject(
+                                        Given.command(3),
+                                        Given.BUCKET,
+                                        "k",
+                                        null,
+                                        "me",
+                                        false,
+                                        RequestOrigin.UNKNOWN)))
                 .containsExactly(
                         released(2, version(2)),
                         new StreamReleased(
@@ -200,7 +210,16 @@ class StreamReferencesTest {
                         new KeyHistory(List.of(past), Set.of(), 0, List.of(), List.of(), parts));
         VersionName current = new VersionName.ExactVersion(0, requireNonNull(state.row()).id());
 
-        assertThat(when(new EraseObject(Given.command(3), Given.BUCKET, "k", current, "me", false, RequestOrigin.UNKNOWN)))
+        assertThat(
+                        when(
+                                new EraseObject(
+                                        Given.command(3),
+                                        Given.BUCKET,
+                                        "k",
+                                        current,
+                                        "me",
+                                        false,
+                                        RequestOrigin.UNKNOWN)))
                 .containsExactly(
                         released(2, version(2)),
                         new StreamReleased(
