@@ -38,36 +38,36 @@ from committed_chunks
 group by 1, 2, 3
 order by 1, 3;
 
--- Utilization and shard count of each node. Both include data that is not committed or not yet deleted.
-select n.datacenter, n.rack, n.node, n.health,
-       round(100.0 * n.live_bytes / nullif(n.capacity_bytes, 0), 1) as percent_used,
-       (select count(*) from shards s where s.node = n.node) as shards
-from nodes n
+-- Utilization and shard count of each disk. Both include data that is not committed or not yet deleted.
+select d.datacenter, d.rack, d.disk, d.health,
+       round(100.0 * d.live_bytes / nullif(d.capacity_bytes, 0), 1) as percent_used,
+       (select count(*) from shards s where s.disk = d.disk) as shards
+from disks d
 order by 1, 2, 3;
 
 -- Object locations, one row per shard.
-select b.name as bucket, o.key, s.stream_id, s.chunk_index, s.shard_index, s.node, n.datacenter
+select b.name as bucket, o.key, s.stream_id, s.chunk_index, s.shard_index, s.disk, d.datacenter
 from current_objects o
 join buckets b using (bucket_id)
 join lateral unnest(o.streams) as of_object (stream_id) on true
 join committed_chunks c on c.stream_id = of_object.stream_id
 join shards s on s.stream_id = c.stream_id and s.chunk_index = c.chunk_index
-left join nodes n on n.node = s.node
+left join disks d on d.disk = s.disk
 where o.key like '%'
 order by 1, 2, 3, 4, 5
 limit 100;
 
 -- Datacenters whose loss would leave committed chunks with too few shards to be read.
 select lost.datacenter, count(*) as chunks_lost_with_it
-from (select distinct datacenter from nodes) lost
+from (select distinct datacenter from disks) lost
 cross join committed_chunks c
 where (select count(distinct s.shard_index)
        from shards s
-       join nodes n on n.node = s.node
+       join disks d on d.disk = s.disk
        where s.stream_id = c.stream_id
          and s.chunk_index = c.chunk_index
-         and n.datacenter <> lost.datacenter
-         and n.health not in ('failed', 'offline')) < c.data_shards
+         and d.datacenter <> lost.datacenter
+         and d.health not in ('failed', 'offline')) < c.data_shards
 group by 1;
 
 -- Repairs by day: count, and average time from request to outcome.
@@ -86,8 +86,8 @@ left join lateral (
 group by 1, 2
 order by 1, 2;
 
--- Shard losses by node.
-select node, event, count(*) as shards, max(at) as last
+-- Shard losses by disk.
+select disk, event, count(*) as shards, max(at) as last
 from shard_losses
 group by 1, 2
 order by 3 desc;
@@ -101,9 +101,9 @@ where u.started_at < now() - interval '1 day'
 group by 1, 2, 3
 order by bytes desc;
 
--- Recent node events.
-select at, node, event, reason
-from node_events
+-- Recent disk events.
+select at, disk, event, reason
+from disk_events
 order by at desc
 limit 50;
 

@@ -12,10 +12,10 @@ public enum AlertKind {
     CLOCK_JUMP,
     /** The log is not being backed up or truncated. */
     CHECKPOINTS_FAILING,
-    /** Erased data may still be on a disk after {@code history.purgeDeadline}. */
-    ERASURE_OVERDUE,
-    /** Storage nodes have no capacity for new shards. */
-    NODE_DISKS_FULL,
+    /** Purged data may still be on a disk after {@code history.purgeDeadline}. */
+    PURGE_OVERDUE,
+    /** Disks have no capacity for new shards. */
+    DISKS_FULL,
     /** A broker's disk is nearly full. */
     BROKER_DISK_LOW,
     /** A replica of the log is down or behind. */

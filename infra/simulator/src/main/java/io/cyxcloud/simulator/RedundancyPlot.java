@@ -54,7 +54,7 @@ final class RedundancyPlot {
                 24,
                 String.format(
                         Locale.ROOT,
-                        "%s: %,d chunks on %,d nodes in %d datacenters, seed %d",
+                        "%s: %,d chunks on %,d machines in %d datacenters, seed %d",
                         plan.storageClass().name(),
                         plan.chunks(),
                         plan.nodes(),

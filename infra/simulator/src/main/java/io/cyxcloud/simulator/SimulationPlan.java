@@ -43,9 +43,9 @@ public record SimulationPlan(
 
     public SimulationPlan {
         check(durationMs > 0 && replaceAfterMs > 0, "times");
-        check(nodes > 0 && nodes <= NODES_MAX, "nodes: 1 to " + NODES_MAX);
+        check(nodes > 0 && nodes <= NODES_MAX, "machines: 1 to " + NODES_MAX);
         check(chunks > 0 && chunks < CHUNKS_MAX, "chunks: 1 to " + (CHUNKS_MAX - 1));
-        check(datacenters > 0 && datacenters <= nodes, "datacenters: 1 to the number of nodes");
+        check(datacenters > 0 && datacenters <= nodes, "datacenters: 1 to the number of machines");
         check(racks > 0 && disks > 0 && chunkBytes > 0, "racks, disks, chunk bytes");
         check(repairers > 0 && repairBytesPerSecond > 0, "repair processes, repair rate");
         check(

@@ -28,10 +28,10 @@ public final class SimulationReport {
         SimMeasurements m = outcome.measured();
         line(out, "faults")
                 .format(
-                        "%,d, including %,d nodes and %,d disks lost permanently",
+                        "%,d, including %,d machines and %,d disks lost permanently",
                         outcome.faults(), m.nodeLosses, m.diskLosses);
         line(out, "time to detection")
-                .format("%s; %,d nodes", times(m.detection), m.detection.getTotalCount());
+                .format("%s; %,d machines", times(m.detection), m.detection.getTotalCount());
         Histogram all = m.allRestored();
         line(out, "time to repair").format("%s; %,d shards", times(all), all.getTotalCount());
         for (int lost = 1; lost < m.restored.length; lost++) {
@@ -104,7 +104,7 @@ public final class SimulationReport {
         ObjectNode inputs = json.putObject("plan");
         inputs.put("seed", plan.seed())
                 .put("durationMs", plan.durationMs())
-                .put("nodes", plan.nodes())
+                .put("machines", plan.nodes())
                 .put("datacenters", plan.datacenters())
                 .put("racks", plan.racks())
                 .put("disks", plan.disks())
@@ -115,7 +115,7 @@ public final class SimulationReport {
                 .put("repairers", plan.repairers())
                 .put("repairBytesPerSecond", plan.repairBytesPerSecond());
         json.put("faults", outcome.faults());
-        json.put("nodesLost", m.nodeLosses);
+        json.put("machinesLost", m.nodeLosses);
         json.put("disksLost", m.diskLosses);
         durations(json.putObject("detectionMs"), m.detection);
         durations(json.putObject("repairMs"), m.allRestored());

@@ -18,7 +18,7 @@ public final class ClusterApi {
 
     public record Rows(List<JsonNode> rows, String report) {}
 
-    public record NodeName(String disk) {}
+    public record DiskName(String disk) {}
 
     public enum DrainState {
         NONE,
@@ -28,7 +28,7 @@ public final class ClusterApi {
     }
 
     /** A node. {@code progress} describes its drain, and is complete once {@code counted}. */
-    public record NodeDetail(
+    public record DiskDetail(
             JsonNode disk,
             String health,
             DrainState drain,
@@ -118,13 +118,13 @@ public final class ClusterApi {
                     None.class,
                     Rows.class,
                     "List the disks.");
-    public static final Endpoint<NodeName, NodeDetail> NODE =
+    public static final Endpoint<DiskName, DiskDetail> NODE =
             Endpoint.get(
                     "getDisk",
                     "/disks/show",
                     "admin:GetStatus",
-                    NodeName.class,
-                    NodeDetail.class,
+                    DiskName.class,
+                    DiskDetail.class,
                     "Return a disk and the progress of its drain.");
     public static final Endpoint<Drain, None> DRAIN_NODE =
             Endpoint.post(
@@ -142,12 +142,12 @@ public final class ClusterApi {
                     Replace.class,
                     None.class,
                     "Start to move a disk's shards to a successor. The cluster then removes the disk.");
-    public static final Endpoint<NodeName, None> CANCEL_NODE_DRAIN =
+    public static final Endpoint<DiskName, None> CANCEL_NODE_DRAIN =
             Endpoint.post(
                     "cancelDiskDrain",
                     "/disks/cancel-drain",
                     "admin:DrainDisk",
-                    NodeName.class,
+                    DiskName.class,
                     None.class,
                     "Return a draining or offline disk to service.");
     public static final Endpoint<Maintenance, None> START_MAINTENANCE =
@@ -158,20 +158,20 @@ public final class ClusterApi {
                     Maintenance.class,
                     None.class,
                     "Suspend the rebuilding of a disk's shards while it is down.");
-    public static final Endpoint<NodeName, None> END_MAINTENANCE =
+    public static final Endpoint<DiskName, None> END_MAINTENANCE =
             Endpoint.post(
                     "endMaintenance",
                     "/disks/end-maintenance",
                     "admin:SetMaintenance",
-                    NodeName.class,
+                    DiskName.class,
                     None.class,
                     "End a disk's maintenance.");
-    public static final Endpoint<NodeName, None> REMOVE_NODE =
+    public static final Endpoint<DiskName, None> REMOVE_NODE =
             Endpoint.post(
                     "removeDisk",
                     "/disks/remove",
                     "admin:RemoveDisk",
-                    NodeName.class,
+                    DiskName.class,
                     None.class,
                     "Remove an offline or failed disk.");
     public static final Endpoint<None, Balance> REBALANCE =

@@ -128,7 +128,7 @@ final class NodeRoutes {
         return ms;
     }
 
-    private static ClusterApi.NodeDetail show(ClusterLog log, NodeId id)
+    private static ClusterApi.DiskDetail show(ClusterLog log, NodeId id)
             throws IOException, InterruptedException {
         NodeInfo node =
                 log.map()
@@ -149,7 +149,7 @@ final class NodeRoutes {
                 drain == ClusterApi.DrainState.DRAINING
                         ? log.progress(id)
                         : new ClusterLog.Progress(false, "");
-        return new ClusterApi.NodeDetail(
+        return new ClusterApi.DiskDetail(
                 EventJson.render(node),
                 NodeReport.state(node),
                 drain,

@@ -20,7 +20,7 @@ public final class EventApi {
             List<String> topics,
             @Nullable String text,
             @Nullable String bucket,
-            @Nullable String node,
+            @Nullable String disk,
             @Nullable String principal,
             long fromMs,
             @Nullable Long toMs,
@@ -32,7 +32,7 @@ public final class EventApi {
             List<String> topics,
             @Nullable String text,
             @Nullable String bucket,
-            @Nullable String node,
+            @Nullable String disk,
             @Nullable String principal) {}
 
     /**

@@ -46,7 +46,7 @@ public final class EventRoutes {
                                 query.topics(),
                                 query.text(),
                                 query.bucket(),
-                                query.node(),
+                                query.disk(),
                                 query.principal()));
         long toMs = Objects.requireNonNullElse(query.toMs(), System.currentTimeMillis() + 1);
         return LogSearches.of(cluster)
@@ -82,7 +82,7 @@ public final class EventRoutes {
             }
         }
         Set<Set<String>> terms = new HashSet<>();
-        Stream.of(selection.node(), selection.principal())
+        Stream.of(selection.disk(), selection.principal())
                 .filter(Objects::nonNull)
                 .forEach(term -> terms.add(Set.of(term)));
         String bucket = selection.bucket();

@@ -32,11 +32,11 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
     private static final int LINES_MAX = 20;
 
     /**
-     * An object that shares bytes with an erased one. Names have the form BUCKET/KEY.
+     * An object that shares bytes with a purged one. Names have the form BUCKET/KEY.
      *
      * @param historyUntil null if it exists; otherwise when it leaves the history, in ISO-8601
      */
-    public record Copy(String erased, String copy, @Nullable String historyUntil) {}
+    public record Copy(String purged, String copy, @Nullable String historyUntil) {}
 
     public CopyReport {
         copies = List.copyOf(copies);
@@ -59,14 +59,14 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
                                         one.untilMs() == 0
                                                 ? null
                                                 : Instant.ofEpochMilli(one.untilMs()).toString()))
-                        .sorted(Comparator.comparing(Copy::erased).thenComparing(Copy::copy))
+                        .sorted(Comparator.comparing(Copy::purged).thenComparing(Copy::copy))
                         .toList());
     }
 
     /** Returns the copies of one erased key. */
     public CopyReport ofErased(String bucket, String key) {
         return new CopyReport(
-                copies.stream().filter(one -> one.erased().equals(bucket + "/" + key)).toList());
+                copies.stream().filter(one -> one.purged().equals(bucket + "/" + key)).toList());
     }
 
     /** Returns this report without the names of copies in other buckets. */
@@ -77,7 +77,7 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
                                 one.copy().startsWith(bucket + "/")
                                         ? one
                                         : new Copy(
-                                                one.erased(),
+                                                one.purged(),
                                                 "an object in another bucket",
                                                 one.historyUntil()))
                         .toList(),
@@ -114,9 +114,9 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
         for (Copy one : copies.subList(0, Math.min(LINES_MAX, copies.size()))) {
             lines.add(
                     one.historyUntil() == null
-                            ? "a copy of %s exists: %s".formatted(one.erased(), one.copy())
+                            ? "a copy of %s exists: %s".formatted(one.purged(), one.copy())
                             : "a copy of %s exists in the history of %s, until %s"
-                                    .formatted(one.erased(), one.copy(), one.historyUntil()));
+                                    .formatted(one.purged(), one.copy(), one.historyUntil()));
         }
         if (copies.size() > LINES_MAX) {
             lines.add("and %,d more copies".formatted(copies.size() - LINES_MAX));

@@ -90,12 +90,12 @@ final class ErasureProgress implements AutoCloseable {
         }
     }
 
-    ErasureApi.Completion completion(ErasureApi.Ticket given) {
+    PurgeApi.Completion completion(PurgeApi.Ticket given) {
         List<ErasuresResponse> now = pending(1);
         PurgeState state = state();
-        ErasureApi.Ticket ticket =
+        PurgeApi.Ticket ticket =
                 given.offsets().isEmpty()
-                        ? new ErasureApi.Ticket(
+                        ? new PurgeApi.Ticket(
                                 now.stream().map(ErasuresResponse::lastOffset).toList(),
                                 state.requestOffset())
                         : given;
@@ -105,9 +105,9 @@ final class ErasureProgress implements AutoCloseable {
         if (state.finishedOffset() >= ticket.purgeOffset()
                 && IntStream.range(0, now.size())
                         .noneMatch(p -> now.get(p).hasPendingUpTo(ticket.offsets().get(p)))) {
-            return new ErasureApi.Completion(ticket, true, "");
+            return new PurgeApi.Completion(ticket, true, "");
         }
-        return new ErasureApi.Completion(
+        return new PurgeApi.Completion(
                 ticket,
                 false,
                 state.isRequested() && state.waitingFor().isEmpty()

@@ -45,20 +45,20 @@ public final class ErasureRoutes {
         ErasureRoutes routes = new ErasureRoutes(cluster);
         return List.of(
                 new Route<>(
-                        ErasureApi.ERASE,
+                        PurgeApi.OBJECT,
                         request -> BucketRoutes.objectArn(request.bucket(), request.key()),
                         routes::erase),
-                Route.of(ErasureApi.LIST, (_, _) -> routes.list()),
+                Route.of(PurgeApi.LIST, (_, _) -> routes.list()),
                 Route.of(
-                        ErasureApi.COMPLETION, (_, ticket) -> routes.progress().completion(ticket)),
-                Route.of(ErasureApi.COPIES, (_, _) -> routes.progress().copies(null)),
+                        PurgeApi.COMPLETION, (_, ticket) -> routes.progress().completion(ticket)),
+                Route.of(PurgeApi.COPIES, (_, _) -> routes.progress().copies(null)),
                 Route.of(
-                        ErasureApi.PURGE,
+                        PurgeApi.COMPLETE,
                         (caller, _) -> {
                             routes.progress().append(new PurgeRequested(caller.name()));
                             return None.VALUE;
                         }),
-                Route.of(ErasureApi.FORGET, (_, instance) -> routes.forget(instance.name())));
+                Route.of(PurgeApi.FORGET, (_, instance) -> routes.forget(instance.name())));
     }
 
     private ErasureProgress progress() throws IOException, InterruptedException {
@@ -67,7 +67,7 @@ public final class ErasureRoutes {
                 () -> new ErasureProgress(cluster.config(), cluster.context()));
     }
 
-    private CopyReport erase(Caller caller, ErasureApi.Erase request)
+    private CopyReport erase(Caller caller, PurgeApi.Request request)
             throws IOException, InterruptedException {
         VersionName version = BucketRoutes.version(request.versionId());
         S3Permissions permissions = S3Permissions.of(cluster, caller, request.bucket());
@@ -79,7 +79,7 @@ public final class ErasureRoutes {
                     BucketRoutes.objectArn(request.bucket(), request.key()));
         }
         if (request.purgeNow()) {
-            caller.require(ErasureApi.PURGE.action(), "*");
+            caller.require(PurgeApi.COMPLETE.action(), "*");
         }
         BucketRow bucket = permissions.bucket();
         Migration.requireDetached(cluster.metadata(), bucket.name());
@@ -106,7 +106,7 @@ public final class ErasureRoutes {
                 progress()
                         .copies(new ObjectName(bucket.bucket(), request.key()))
                         .withRelatives(cluster.metadata(), bucket);
-        return caller.isAllowed(ErasureApi.COPIES.action(), "*")
+        return caller.isAllowed(PurgeApi.COPIES.action(), "*")
                 ? copies
                 : copies.limitedTo(bucket.name());
     }
@@ -118,7 +118,7 @@ public final class ErasureRoutes {
                 : "";
     }
 
-    private ErasureApi.Erasures list() throws IOException, InterruptedException {
+    private PurgeApi.PendingList list() throws IOException, InterruptedException {
         ErasureProgress erasures = progress();
         List<ErasuresResponse> partitions = erasures.pending(FindErasures.COUNT_MAX);
         PendingErasures summary = erasures.summary(partitions, erasures.state());
@@ -129,12 +129,12 @@ public final class ErasureRoutes {
                         .toList();
         Map<BucketId, String> names =
                 CopyReport.bucketNames(cluster.metadata(), rows.stream().map(ErasureRow::bucket));
-        List<ErasureApi.Erasure> oldest = new ArrayList<>();
+        List<PurgeApi.Pending> oldest = new ArrayList<>();
         for (ErasureRow row : rows) {
             String bucket = Objects.requireNonNull(names.get(row.bucket()));
-            oldest.add(new ErasureApi.Erasure(row.atMs(), bucket, row.key(), row.requestedBy()));
+            oldest.add(new PurgeApi.Pending(row.atMs(), bucket, row.key(), row.requestedBy()));
         }
-        return new ErasureApi.Erasures(
+        return new PurgeApi.PendingList(
                 summary.count(),
                 summary.count() == 0 ? summary.waitingFor() : summary.cause(),
                 oldest);

@@ -90,8 +90,8 @@ public final class MachineCommand implements Callable<Integer> {
 
     private void showDisk(String name) throws IOException, InterruptedException {
         try (AdminClient client = admin.open("machine")) {
-            ClusterApi.NodeName request = new ClusterApi.NodeName(name);
-            ClusterApi.NodeDetail node = client.call(ClusterApi.NODE, request);
+            ClusterApi.DiskName request = new ClusterApi.DiskName(name);
+            ClusterApi.DiskDetail node = client.call(ClusterApi.NODE, request);
             if (node.drain() == ClusterApi.DrainState.REMOVED) {
                 throw new OperatorException(
                         "unknown disk "
@@ -134,7 +134,7 @@ public final class MachineCommand implements Callable<Integer> {
             @Option(names = "--end", description = "End maintenance now.") boolean end)
             throws IOException, InterruptedException {
         if (end) {
-            var _ = options.call(ClusterApi.END_MAINTENANCE, new ClusterApi.NodeName(name));
+            var _ = options.call(ClusterApi.END_MAINTENANCE, new ClusterApi.DiskName(name));
             Terminal.write(spec, name + " is back in service\n");
         } else {
             var _ =
@@ -233,7 +233,7 @@ public final class MachineCommand implements Callable<Integer> {
                 DiskName.isOfServer(name)
                         ? options.call(
                                 ClusterApi.CANCEL_MACHINE_DRAIN, new ClusterApi.MemberName(name))
-                        : options.call(ClusterApi.CANCEL_NODE_DRAIN, new ClusterApi.NodeName(name));
+                        : options.call(ClusterApi.CANCEL_NODE_DRAIN, new ClusterApi.DiskName(name));
         Terminal.write(spec, name + " is back in service\n");
         return 0;
     }
@@ -256,7 +256,7 @@ public final class MachineCommand implements Callable<Integer> {
             @Option(names = "--yes", description = "Do not prompt for confirmation.") boolean yes)
             throws IOException, InterruptedException {
         if (!DiskName.isOfServer(name)) {
-            var _ = options.call(ClusterApi.REMOVE_NODE, new ClusterApi.NodeName(name));
+            var _ = options.call(ClusterApi.REMOVE_NODE, new ClusterApi.DiskName(name));
             Terminal.write(spec, name + " is removed\n");
             return 0;
         }
@@ -284,8 +284,8 @@ public final class MachineCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         String lastLine = "";
         while (true) {
-            ClusterApi.NodeDetail node =
-                    client.call(ClusterApi.NODE, new ClusterApi.NodeName(name));
+            ClusterApi.DiskDetail node =
+                    client.call(ClusterApi.NODE, new ClusterApi.DiskName(name));
             if (node.drain() != ClusterApi.DrainState.DRAINING) {
                 return node.drain() != ClusterApi.DrainState.NONE;
             }

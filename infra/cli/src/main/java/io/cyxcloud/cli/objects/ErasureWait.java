@@ -2,7 +2,7 @@ package io.cyxcloud.cli.objects;
 
 import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.api.AdminException;
-import io.cyxcloud.admin.purge.ErasureApi;
+import io.cyxcloud.admin.purge.PurgeApi;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -31,12 +31,12 @@ final class ErasureWait {
      */
     int await(AdminClient client, PrintWriter progress) throws IOException, InterruptedException {
         long startNs = System.nanoTime();
-        ErasureApi.Ticket ticket = ErasureApi.Ticket.NOW;
+        PurgeApi.Ticket ticket = PurgeApi.Ticket.NOW;
         String printed = "";
         while (true) {
             String cause;
             try {
-                ErasureApi.Completion now = client.call(ErasureApi.COMPLETION, ticket);
+                PurgeApi.Completion now = client.call(PurgeApi.COMPLETION, ticket);
                 if (now.complete()) {
                     return 0;
                 }

@@ -3,7 +3,7 @@ package io.cyxcloud.cli.objects;
 import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.purge.CopyReport;
-import io.cyxcloud.admin.purge.ErasureApi;
+import io.cyxcloud.admin.purge.PurgeApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -98,20 +98,20 @@ public final class PurgeCommand implements Callable<Integer> {
         try (AdminClient client = admin.open("object")) {
             if (waits) {
                 // A caller who may not follow erasures must learn that before anything is erased.
-                var _ = client.call(ErasureApi.COMPLETION, ErasureApi.Ticket.NOW);
+                var _ = client.call(PurgeApi.COMPLETION, PurgeApi.Ticket.NOW);
             }
             if (!yes && !Terminal.confirm("This cannot be undone. Purge " + target)) {
                 throw new OperatorException("nothing was purged");
             }
             CopyReport copies =
                     client.call(
-                            ErasureApi.ERASE,
-                            new ErasureApi.Erase(bucket, key, version, by, bypassGovernance, now));
+                            PurgeApi.OBJECT,
+                            new PurgeApi.Request(bucket, key, version, by, bypassGovernance, now));
             int status = 0;
             if (waits) {
                 status = waiting.await(client, spec.commandLine().getErr());
                 // The copies may have changed during the wait.
-                copies = client.call(ErasureApi.COPIES, None.VALUE).ofErased(bucket, key);
+                copies = client.call(PurgeApi.COPIES, None.VALUE).ofErased(bucket, key);
             }
             print(target, waits && status == 0, copies);
             return status;

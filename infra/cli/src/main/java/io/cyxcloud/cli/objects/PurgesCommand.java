@@ -3,7 +3,7 @@ package io.cyxcloud.cli.objects;
 import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.purge.CopyReport;
-import io.cyxcloud.admin.purge.ErasureApi;
+import io.cyxcloud.admin.purge.PurgeApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.runtime.json.EventJson;
@@ -58,7 +58,7 @@ public final class PurgesCommand implements Callable<Integer> {
         }
         try (AdminClient client = admin.open("purges")) {
             if (forgotten != null) {
-                var _ = client.call(ErasureApi.FORGET, new ErasureApi.Instance(forgotten));
+                var _ = client.call(PurgeApi.FORGET, new PurgeApi.Instance(forgotten));
                 Terminal.print(
                         spec,
                         "purges no longer wait for "
@@ -66,7 +66,7 @@ public final class PurgesCommand implements Callable<Integer> {
                                 + ", unless it is running or starts again");
             }
             if (now) {
-                var _ = client.call(ErasureApi.PURGE, None.VALUE);
+                var _ = client.call(PurgeApi.COMPLETE, None.VALUE);
                 Terminal.print(spec, "purge requested");
             }
             if (waits) {
@@ -77,12 +77,12 @@ public final class PurgesCommand implements Callable<Integer> {
     }
 
     private int list(AdminClient client) throws IOException, InterruptedException {
-        ErasureApi.Erasures pending = client.call(ErasureApi.LIST, None.VALUE);
+        PurgeApi.PendingList pending = client.call(PurgeApi.LIST, None.VALUE);
         if (json) {
             Terminal.print(spec, EventJson.render(pending).toString());
             return 0;
         }
-        for (ErasureApi.Erasure one : pending.oldest()) {
+        for (PurgeApi.Pending one : pending.oldest()) {
             Terminal.print(
                     spec,
                     "%s  bucket %s  %s  by %s"
@@ -102,7 +102,7 @@ public final class PurgesCommand implements Callable<Integer> {
     private int follow(AdminClient client) throws IOException, InterruptedException {
         int status = waiting.await(client, spec.commandLine().getErr());
         if (status == 0) {
-            CopyReport report = client.call(ErasureApi.COPIES, None.VALUE);
+            CopyReport report = client.call(PurgeApi.COPIES, None.VALUE);
             Terminal.print(
                     spec,
                     report.copies().isEmpty()

@@ -47,11 +47,11 @@ public final class SimulateCommand implements Callable<Integer> {
     private double years;
 
     @Option(
-            names = "--nodes",
+            names = "--machines",
             defaultValue = "100",
             paramLabel = "N",
             description = "Default: ${DEFAULT-VALUE}.")
-    private int nodes;
+    private int machines;
 
     @Option(
             names = "--datacenters",
@@ -71,7 +71,7 @@ public final class SimulateCommand implements Callable<Integer> {
             names = "--disks",
             defaultValue = "4",
             paramLabel = "N",
-            description = "Disks per node. Default: ${DEFAULT-VALUE}.")
+            description = "Disks per machine. Default: ${DEFAULT-VALUE}.")
     private int disks;
 
     @Option(
@@ -99,7 +99,7 @@ public final class SimulateCommand implements Callable<Integer> {
             names = "--afr",
             defaultValue = "0.04",
             paramLabel = "RATE",
-            description = "Permanent failures per node per year. Default: ${DEFAULT-VALUE}.")
+            description = "Permanent failures per machine per year. Default: ${DEFAULT-VALUE}.")
     private double afr;
 
     @Option(
@@ -114,7 +114,7 @@ public final class SimulateCommand implements Callable<Integer> {
             defaultValue = "1",
             paramLabel = "RATE",
             description =
-                    "Outages of a few minutes per node per year. Racks use 1/10 of this rate and"
+                    "Outages of a few minutes per machine per year. Racks use 1/10 of this rate and"
                             + " datacenters 1/20. Default: ${DEFAULT-VALUE}.")
     private double outages;
 
@@ -130,7 +130,7 @@ public final class SimulateCommand implements Callable<Integer> {
             defaultValue = "24",
             paramLabel = "N",
             description =
-                    "Hours until a failed node or disk is replaced. Default: ${DEFAULT-VALUE}.")
+                    "Hours until a failed machine or disk is replaced. Default: ${DEFAULT-VALUE}.")
     private double replaceHours;
 
     @Option(
@@ -219,7 +219,7 @@ public final class SimulateCommand implements Callable<Integer> {
         return new SimulationPlan(
                 seed,
                 (long) (years * YEAR_MS),
-                nodes,
+                machines,
                 datacenters,
                 racks,
                 disks,

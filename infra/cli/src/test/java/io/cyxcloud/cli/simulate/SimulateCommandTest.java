@@ -25,7 +25,7 @@ class SimulateCommandTest {
                         run(
                                 "simulate",
                                 "--years=0.01",
-                                "--nodes=30",
+                                "--machines=30",
                                 "--chunks=500",
                                 "--afr=15",
                                 "--plot=" + plot))
@@ -40,7 +40,7 @@ class SimulateCommandTest {
     @Test
     void outputIsDeterministic() throws IOException {
         String[] options = {
-            "simulate", "--years=0.005", "--nodes=30", "--chunks=300", "--afr=60", "--json"
+            "simulate", "--years=0.005", "--machines=30", "--chunks=300", "--afr=60", "--json"
         };
         assertThat(run(options)).isZero();
         String first = out.toString();
@@ -54,7 +54,7 @@ class SimulateCommandTest {
 
     @Test
     void reportsImpossiblePlacementAndUnknownClass() {
-        assertThat(run("simulate", "--nodes=10", "--datacenters=2")).isEqualTo(1);
+        assertThat(run("simulate", "--machines=10", "--datacenters=2")).isEqualTo(1);
         assertThat(err.toString()).contains("STANDARD needs 14 disks");
         assertThat(run("simulate", "--class=GOLD")).isEqualTo(1);
         assertThat(err.toString()).contains("there is no class GOLD");

@@ -65,7 +65,7 @@ export async function events(container, parameters, signal) {
     fields: given => [
       field('Topic', select('topics', choices, given.topics ?? '')),
       field('Bucket', input('bucket', {value: given.bucket ?? ''})),
-      field('Disk', input('node', {value: given.node ?? ''})),
+      field('Disk', input('disk', {value: given.disk ?? ''})),
     ],
   });
 }
@@ -87,7 +87,7 @@ async function show(container, signal, {title, path, parameters, columns, topics
     topics: topics ?? given.topics,
     text: given.text,
     bucket: given.bucket,
-    node: given.node,
+    disk: given.disk,
     principal: given.principal,
   };
   const utc = text => (text ? Date.parse(text + 'Z') : null);

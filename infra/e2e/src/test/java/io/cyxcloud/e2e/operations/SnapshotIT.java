@@ -10,7 +10,7 @@ import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.history.HistoryApi;
 import io.cyxcloud.admin.identity.PolicyApi;
 import io.cyxcloud.admin.identity.UserApi;
-import io.cyxcloud.admin.purge.ErasureApi;
+import io.cyxcloud.admin.purge.PurgeApi;
 import io.cyxcloud.admin.snapshot.SnapshotApi;
 import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.events.identity.EntityKind;
@@ -135,10 +135,10 @@ class SnapshotIT {
         assertThat(
                         root.admin()
                                 .call(
-                                        ErasureApi.ERASE,
+                                        PurgeApi.OBJECT,
                                         Json.MAPPER.convertValue(
                                                 Map.of("bucket", bucket, "key", "inline"),
-                                                ErasureApi.Erase.class))
+                                                PurgeApi.Request.class))
                                 .relatives())
                 .containsExactly(second);
         empty(bucket);

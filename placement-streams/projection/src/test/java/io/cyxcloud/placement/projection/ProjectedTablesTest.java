@@ -313,10 +313,10 @@ class ProjectedTablesTest {
                                 ('failed', 0, 'complete'), ('failed', 1, 'writing'), ('failed', 2, 'lost'),
                                 ('failed', 3, null), ('object', 262144, 'writing'), ('object', 262145, null),
                                 ('object', 524288, 'released')),
-                            n as (insert into nodes (node, datacenter, health) values ('n', 'dc', 'healthy')),
+                            n as (insert into disks (disk, datacenter, health) values ('n', 'dc', 'healthy')),
                             c as (insert into chunks (stream_id, chunk_index, health, data_shards, parity_shards)
                                 select md5(stream)::uuid, chunk_index, health, 1, 0 from written),
-                            s as (insert into shards (stream_id, chunk_index, shard_index, node)
+                            s as (insert into shards (stream_id, chunk_index, shard_index, disk)
                                 select md5(stream)::uuid, chunk_index, 0, 'n' from written),
                             b as (insert into buckets (bucket_id, name) values (md5('b')::uuid, 'b')),
                             p as (insert into upload_parts (upload_id, part_number, streams)

@@ -33,7 +33,7 @@ public record NodeSpace(List<Heartbeat> heartbeats) {
                 "%d of %d disks are full: delete objects and run 'cyxcloud trim-history'"
                                 .formatted(fullCount, map.nodes().size())
                         + " to free their space now, or add capacity";
-        return Optional.of(new Alert(AlertKind.NODE_DISKS_FULL, false, message));
+        return Optional.of(new Alert(AlertKind.DISKS_FULL, false, message));
     }
 
     /** Bytes in segment files, garbage included. */

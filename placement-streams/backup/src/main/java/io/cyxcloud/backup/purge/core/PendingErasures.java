@@ -98,7 +98,7 @@ public record PendingErasures(
                 ? Optional.empty()
                 : Optional.of(
                         new Alert(
-                                AlertKind.ERASURE_OVERDUE,
+                                AlertKind.PURGE_OVERDUE,
                                 false,
                                 "a purge has missed history.purgeDeadline; it is waiting for "
                                         + cause()));

@@ -36,7 +36,7 @@ class PurgeDecisionsTest {
         assertThat(pending(0).cause()).isEqualTo("the next pass, in 5 min");
         assertThat(pending(300_000).isDue()).isTrue();
         assertThat(pending(600_000).alert()).isEmpty();
-        assertThat(pending(600_001).alert()).map(Alert::kind).contains(AlertKind.ERASURE_OVERDUE);
+        assertThat(pending(600_001).alert()).map(Alert::kind).contains(AlertKind.PURGE_OVERDUE);
         assertThat(PendingErasures.of(List.of(), PurgeState.INITIAL, 0, ERASED_MS).isDue())
                 .isFalse();
     }

@@ -14,7 +14,7 @@ public final class Tables {
     static final Column<Long> AT = Column.time("at");
     static final Column<String> REASON = Column.text("reason");
 
-    static final Column<String> NODE = Column.text("node");
+    static final Column<String> NODE = Column.text("disk");
     static final Column<String> DATACENTER = Column.text("datacenter");
     static final Column<String> RACK = Column.text("rack");
     static final Column<String> ADDRESS = Column.text("address");
@@ -72,8 +72,8 @@ public final class Tables {
     static final Column<Long> STORED_AT = Column.time("stored_at");
 
     static final Column<String> REPORTER = Column.text("reporter");
-    static final Column<String> FROM_NODE = Column.text("from_node");
-    static final Column<String> TO_NODE = Column.text("to_node");
+    static final Column<String> FROM_NODE = Column.text("from_disk");
+    static final Column<String> TO_NODE = Column.text("to_disk");
     static final Column<Integer> ATTEMPT = Column.integer("attempt");
     static final Column<String> OUTCOME = Column.text("outcome");
     static final Column<Integer> SHARDS_READ = Column.integer("shards_read");
@@ -102,7 +102,7 @@ public final class Tables {
 
     public static final Table NODES =
             table(
-                    "nodes",
+                    "disks",
                     List.of(NODE),
                     DATACENTER,
                     RACK,
@@ -114,7 +114,7 @@ public final class Tables {
                     LIVE_BYTES,
                     SOFTWARE,
                     LAST_HEARTBEAT_AT);
-    public static final Table NODE_EVENTS = eventTable("node_events", NODE, EVENT, REASON);
+    public static final Table NODE_EVENTS = eventTable("disk_events", NODE, EVENT, REASON);
     public static final Table USERS =
             table("users", List.of(OWNER_ID), NAME, CREATED_AT, DELETED_AT);
     public static final Table BUCKETS =

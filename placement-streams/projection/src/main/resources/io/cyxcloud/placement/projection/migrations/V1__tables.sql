@@ -13,8 +13,8 @@ comment on table projection_positions is 'The consumed offset of each log partit
 comment on column projection_positions.topic_id is 'Kafka topic id; changes when the topic is recreated';
 comment on column projection_positions.last_record_at is 'Timestamp of the last applied record';
 
-create table nodes (
-    node text primary key,
+create table disks (
+    disk text primary key,
     datacenter text,
     rack text,
     address text,
@@ -26,15 +26,15 @@ create table nodes (
     software text,
     last_heartbeat_at timestamptz
 );
-comment on column nodes.health is 'healthy, degraded, suspected, failed, draining, offline, maintenance';
-comment on column nodes.admin_state is 'Set by an operator: drain, offline, maintenance, removed';
-comment on column nodes.live_bytes is 'The part of used_bytes that belongs to undeleted shards';
+comment on column disks.health is 'healthy, degraded, suspected, failed, draining, offline, maintenance';
+comment on column disks.admin_state is 'Set by an operator: drain, offline, maintenance, removed';
+comment on column disks.live_bytes is 'The part of used_bytes that belongs to undeleted shards';
 
-create table node_events (
+create table disk_events (
     log_partition integer,
     log_offset bigint,
     at timestamptz,
-    node text,
+    disk text,
     event text,
     reason text,
     primary key (log_partition, log_offset)
@@ -138,12 +138,12 @@ create table shards (
     stream_id uuid,
     chunk_index integer,
     shard_index integer,
-    node text collate "C",
+    disk text collate "C",
     size_bytes bigint,
     stored_at timestamptz,
-    primary key (stream_id, chunk_index, shard_index, node)
+    primary key (stream_id, chunk_index, shard_index, disk)
 );
-comment on table shards is 'Acknowledged shard copies that were not reported lost or deleted; includes those on failed nodes';
+comment on table shards is 'Acknowledged shard copies that were not reported lost or deleted; includes those on failed disks';
 
 create table shard_losses (
     log_partition integer,
@@ -152,7 +152,7 @@ create table shard_losses (
     stream_id uuid,
     chunk_index integer,
     shard_index integer,
-    node text,
+    disk text,
     event text,
     reporter text,
     reason text,
@@ -167,13 +167,13 @@ create table shard_moves (
     stream_id uuid,
     chunk_index integer,
     shard_index integer,
-    from_node text,
-    to_node text,
+    from_disk text,
+    to_disk text,
     event text,
     reason text,
     primary key (log_partition, log_offset)
 );
-comment on column shard_moves.event is 'redirected: a write failed over to another node; requested: a move for rebalancing';
+comment on column shard_moves.event is 'redirected: a write failed over to another disk; requested: a move for rebalancing';
 
 create table repair_commands (
     log_partition integer,
@@ -182,7 +182,7 @@ create table repair_commands (
     at timestamptz,
     stream_id uuid,
     chunk_index integer,
-    to_node text,
+    to_disk text,
     attempt integer,
     reason text,
     primary key (log_partition, log_offset, shard_index)
@@ -197,8 +197,8 @@ create table repairs (
     chunk_index integer,
     shard_index integer,
     outcome text,
-    from_node text,
-    to_node text,
+    from_disk text,
+    to_disk text,
     attempt integer,
     shards_read integer,
     reason text,
@@ -234,7 +234,7 @@ from usage_lines l
 join (
     select distinct on (day) day, statement from usage_closings order by day, log_offset
 ) closed using (day, statement);
-comment on view usage is 'Usage of tenants (by owner_id) and nodes on closed days';
+comment on view usage is 'Usage of tenants (by owner_id) and disks (of kind node) on closed days';
 
 create table access_log (
     log_partition integer,

@@ -6,18 +6,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints for erasures. An erased object is unreadable at once, and a purge removes it from
+ * The endpoints for purges. A purged object is unreadable at once, and is then removed from
  * the disks.
  */
-public final class ErasureApi {
+public final class PurgeApi {
     /**
-     * Erases one version, or everything ever written under a key.
+     * Purges one version, or everything ever written under a key.
      *
      * @param by the requester and reason, which the log records with the caller's name
      * @param bypassGovernance needs {@code s3:BypassGovernanceRetention}
-     * @param purgeNow needs the action of {@link #PURGE}
+     * @param purgeNow needs the action of {@link #COMPLETE}
      */
-    public record Erase(
+    public record Request(
             String bucket,
             String key,
             @Nullable String versionId,
@@ -25,14 +25,14 @@ public final class ErasureApi {
             boolean bypassGovernance,
             boolean purgeNow) {}
 
-    /** A pending erasure. A deleted bucket is named by its id. */
-    public record Erasure(long atMs, String bucket, String key, String requestedBy) {}
+    /** A pending purge. A deleted bucket is named by its id. */
+    public record Pending(long atMs, String bucket, String key, String requestedBy) {}
 
-    /** The number of pending erasures, and the oldest 100 of each object partition. */
-    public record Erasures(long count, String waitingFor, List<Erasure> oldest) {}
+    /** The number of pending purges, and the oldest 100 of each object partition. */
+    public record PendingList(long count, String waitingFor, List<Pending> oldest) {}
 
     /**
-     * Identifies the erasures and purge requests up to some moment. Without offsets, that is now.
+     * Identifies the purges and completion requests up to some moment. Without offsets, that is now.
      */
     public record Ticket(List<Long> offsets, long purgeOffset) {
         public static final Ticket NOW = new Ticket(List.of(), 0);
@@ -43,22 +43,22 @@ public final class ErasureApi {
     /** A metadata instance, or its machine. */
     public record Instance(String name) {}
 
-    public static final Endpoint<Erase, CopyReport> ERASE =
+    public static final Endpoint<Request, CopyReport> OBJECT =
             Endpoint.post(
                             "purgeObject",
                             "/purges/object",
                             "admin:PurgeObject",
-                            Erase.class,
+                            Request.class,
                             CopyReport.class,
                             "Purge an object and its history, and return the copies that share its bytes. This cannot be undone.")
                     .with(Endpoint.Access.RESOURCE);
-    public static final Endpoint<None, Erasures> LIST =
+    public static final Endpoint<None, PendingList> LIST =
             Endpoint.get(
                     "listPurges",
                     "/purges",
                     "admin:ListPurges",
                     None.class,
-                    Erasures.class,
+                    PendingList.class,
                     "List the purges whose data may still be on a disk.");
     public static final Endpoint<Ticket, Completion> COMPLETION =
             Endpoint.get(
@@ -76,7 +76,7 @@ public final class ErasureApi {
                     None.class,
                     CopyReport.class,
                     "List the copies that keep bytes of purged objects on the disks.");
-    public static final Endpoint<None, None> PURGE =
+    public static final Endpoint<None, None> COMPLETE =
             Endpoint.post(
                     "completePurges",
                     "/purges/complete",
@@ -93,5 +93,5 @@ public final class ErasureApi {
                     None.class,
                     "Stop waiting for a metadata instance whose data directory has been destroyed.");
 
-    private ErasureApi() {}
+    private PurgeApi() {}
 }
