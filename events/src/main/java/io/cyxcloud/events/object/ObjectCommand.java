@@ -98,14 +98,15 @@ public sealed interface ObjectCommand {
                     RequestOrigin.UNKNOWN);
         }
 
-        /** Creates a commit for PutObject, or for a write that is not an S3 operation. */
-        public CommitObject(
+        /** Returns a plain put: it has no annotations and no origin, and restores nothing. */
+        public static CommitObject withoutAnnotations(
                 CommandId commandId,
                 BucketId bucket,
                 String key,
                 ObjectVersion version,
                 WriteCondition condition) {
-            this(commandId, bucket, key, version, condition, WriteMethod.PUT, 0, List.of());
+            return new CommitObject(
+                    commandId, bucket, key, version, condition, WriteMethod.PUT, 0, List.of());
         }
 
         public CommitObject withVersion(ObjectVersion other) {

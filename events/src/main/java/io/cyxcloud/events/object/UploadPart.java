@@ -35,14 +35,14 @@ public record UploadPart(
         }
     }
 
-    /** Creates a part of one stream. */
-    public UploadPart(
+    /** Returns a part without further slices. */
+    public static UploadPart ofOneStream(
             int number,
             String etag,
             long modifiedMs,
             Map<String, String> checksums,
             StreamManifest stream) {
-        this(number, etag, modifiedMs, checksums, stream, List.of());
+        return new UploadPart(number, etag, modifiedMs, checksums, stream, List.of());
     }
 
     /** Returns all of its streams, in content order. */

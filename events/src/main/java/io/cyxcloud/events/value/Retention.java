@@ -19,9 +19,9 @@ public record Retention(
         }
     }
 
-    /** Creates a retention with a fixed end. */
-    public Retention(LockMode mode, long untilMs) {
-        this(mode, untilMs, EventHold.NONE, null);
+    /** Returns a retention with a fixed end. */
+    public static Retention withoutEventHold(LockMode mode, long untilMs) {
+        return new Retention(mode, untilMs, EventHold.NONE, null);
     }
 
     /** Returns the retain-until date as seen at the given time. Both are in Unix ms. */

@@ -141,7 +141,7 @@ class CrcTest {
                         lengthBytes,
                         new WrappedKey(
                                 "kek", Bytes.copyOf(new byte[60]), Bytes.copyOf(new byte[8])));
-        return new UploadPart(number, "0".repeat(32), 1, checksums, stream);
+        return UploadPart.ofOneStream(number, "0".repeat(32), 1, checksums, stream);
     }
 
     private static String base64(Crc crc, long value) {

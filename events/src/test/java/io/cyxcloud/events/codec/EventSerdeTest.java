@@ -44,7 +44,7 @@ class EventSerdeTest {
             new WrappedKey("kek-1", Bytes.ofHex("00ff"), Bytes.ofHex("0102030405060708"));
 
     private static CommitObject commit(ObjectBody body) {
-        return new CommitObject(
+        return CommitObject.withoutAnnotations(
                 new CommandId(new UUID(3, 4)),
                 new BucketId(new UUID(5, 6)),
                 "a/\u00e4 +%.txt",

@@ -68,7 +68,7 @@ final class SyntheticCommands {
                                             i,
                                             null,
                                             false)
-                                    : new CommitObject(
+                                    : CommitObject.withoutAnnotations(
                                             new CommandId(id()),
                                             BUCKET,
                                             key,

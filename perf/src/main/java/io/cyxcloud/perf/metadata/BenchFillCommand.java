@@ -91,7 +91,7 @@ public final class BenchFillCommand implements Callable<Integer> {
         }
         ObjectVersion original = row.version();
         return number ->
-                new CommitObject(
+                CommitObject.withoutAnnotations(
                         new CommandId(UUID.randomUUID()),
                         bucket,
                         "%s-%09d".formatted(source, number),

@@ -76,7 +76,7 @@ final class BenchObjects {
                                 new ObjectBody.Streamed(List.of(stream))),
                         ObjectAttributes.DEFAULT.withMetadata(
                                 Map.of("content-type", "application/octet-stream"), Map.of()));
-        return new CommitObject(
+        return CommitObject.withoutAnnotations(
                 new CommandId(UUID.randomUUID()),
                 bucket,
                 key(number),

@@ -194,7 +194,7 @@ class ManyPartsIT {
                         "file-0123456789abcdef",
                         Bytes.copyOf(new byte[60]),
                         Bytes.copyOf(new byte[WrappedKey.NONCE_PREFIX_BYTES]));
-        return new UploadPart(
+        return UploadPart.ofOneStream(
                 number,
                 "%032x".formatted(number),
                 System.currentTimeMillis(),

@@ -367,7 +367,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
                                 new ObjectBody.Streamed(List.of(stream))),
                         ObjectAttributes.DEFAULT.withStorageClass(storageClass.name()));
         return metadata.execute(
-                new CommitObject(commandId(), SystemBucket.ID, name, version, condition)
+                CommitObject.withoutAnnotations(commandId(), SystemBucket.ID, name, version, condition)
                         .withOrigin(ORIGIN));
     }
 

@@ -45,7 +45,8 @@ record Restores(VersionTables versions, CloneTables clones) {
         }
         ObjectVersion past = object.row().version();
         var identity = new ObjectIdentity(new VersionId(restore.commandId().value()), nowMs);
-        return new CommitObject(
+        // withAnnotations adds the snapshot's annotations to the decision.
+        return CommitObject.withoutAnnotations(
                         restore.commandId(),
                         restore.bucket(),
                         restore.key(),

@@ -184,7 +184,7 @@ class AsOfModelTest {
             default -> {
                 ObjectVersion version = Given.version(number, 5);
                 metadata.execute(
-                        new CommitObject(
+                        CommitObject.withoutAnnotations(
                                 Given.command(number),
                                 Given.BUCKET,
                                 key,

@@ -61,7 +61,7 @@ class BucketDeletionTest {
 
     private static ObjectReply put(Metadata client, BucketId bucket, int key) {
         return client.execute(
-                new CommitObject(
+                CommitObject.withoutAnnotations(
                         command(), bucket, "k" + key, Given.version(key, 1), new Always()));
     }
 

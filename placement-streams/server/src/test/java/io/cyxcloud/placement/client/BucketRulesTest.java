@@ -153,7 +153,7 @@ class BucketRulesTest {
         ObjectWritten written =
                 (ObjectWritten)
                         metadata.execute(
-                                new CommitObject(command(), bucket, key, version, new Always()));
+                                CommitObject.withoutAnnotations(command(), bucket, key, version, new Always()));
         return requireNonNull(written.name());
     }
 

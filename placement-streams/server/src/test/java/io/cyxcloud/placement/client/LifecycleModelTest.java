@@ -225,7 +225,7 @@ class LifecycleModelTest {
                         new ObjectIdentity(id, nowMs),
                         ObjectContent.withoutParts(Given.etag(1), Map.of(), Given.inline(1, size)),
                         ObjectAttributes.DEFAULT);
-        execute(new CommitObject(command(), bucket.id, key, version, new Always()));
+        execute(CommitObject.withoutAnnotations(command(), bucket.id, key, version, new Always()));
         boolean asNull = bucket.versioning != BucketVersioning.ENABLED;
         bucket.add(key, new Version(id, asNull, false, nowMs, size));
     }

@@ -293,7 +293,7 @@ class VersionModelTest {
                     version.withAttributes(old -> old.withRetention(retention()))
                             .withAttributes(old -> old.withLegalHold(random.nextInt(5) == 0));
         }
-        CommitObject commit = new CommitObject(command(), bucket.id, key, version, condition);
+        CommitObject commit = CommitObject.withoutAnnotations(command(), bucket.id, key, version, condition);
         ObjectReply reply = metadata.execute(commit);
         Rejection expectedRejection = violation(bucket.current(key), condition);
         if (expectedRejection == null
@@ -670,7 +670,7 @@ class VersionModelTest {
     }
 
     private Retention retention() {
-        return new Retention(
+        return Retention.withoutEventHold(
                 random.nextInt(4) == 0 ? LockMode.COMPLIANCE : LockMode.GOVERNANCE,
                 nowMs + random.nextInt(20_000));
     }

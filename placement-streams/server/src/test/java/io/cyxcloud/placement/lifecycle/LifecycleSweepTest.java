@@ -47,7 +47,7 @@ class LifecycleSweepTest {
                 String key = (i % 2 == 0 ? "gone/" : "kept/") + i;
                 var _ =
                         metadata.execute(
-                                new CommitObject(
+                                CommitObject.withoutAnnotations(
                                         command(),
                                         Given.BUCKET,
                                         key,

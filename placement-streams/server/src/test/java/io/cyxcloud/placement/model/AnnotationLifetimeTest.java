@@ -278,7 +278,7 @@ final class AnnotationLifetimeTest {
                         ? Point.of(new Clones(at.metadata).snapshot(at.bucket, "s"))
                         : Point.at(at.nowMs);
         grant("reader");
-        var retention = new Retention(LockMode.COMPLIANCE, 2 * at.nowMs);
+        var retention = Retention.withoutEventHold(LockMode.COMPLIANCE, 2 * at.nowMs);
         at.metadata.execute(
                 new SetObjectRetention(
                         at.command(), at.bucket, "k", null, retention, false, at.nowMs));
@@ -302,7 +302,7 @@ final class AnnotationLifetimeTest {
                         .withIdentity(
                                 new ObjectIdentity(new VersionId(at.command().value()), at.nowMs))
                         .withBody(at.streamed());
-        at.metadata.execute(new CommitObject(at.command(), at.bucket, "k", other, new Always()));
+        at.metadata.execute(CommitObject.withoutAnnotations(at.command(), at.bucket, "k", other, new Always()));
         annotate("added", at.inline());
         TestRestore.run(at.restore(then, () -> {}));
         assertThat(at.current("k").version().attributes())

@@ -74,7 +74,7 @@ class DuplicateEmissionTest {
             topology.pipe(
                     Topics.OBJECT_COMMANDS,
                     KEY,
-                    new CommitObject(
+                    CommitObject.withoutAnnotations(
                             Given.command(i),
                             Given.BUCKET,
                             "key" + i,
@@ -108,7 +108,7 @@ class DuplicateEmissionTest {
             topology.pipe(
                     Topics.OBJECT_COMMANDS,
                     KEY,
-                    new CommitObject(
+                    CommitObject.withoutAnnotations(
                             Given.command(offset),
                             Given.BUCKET,
                             "key" + offset,

@@ -331,7 +331,7 @@ class GarbageModelTest {
         ObjectVersion version = StreamWrites.version(Given.id(id), copy.stream(), nowMs);
         commands.get(partition)
                 .append(
-                        new CommitObject(
+                        CommitObject.withoutAnnotations(
                                 Given.command(id), Given.BUCKET, copy.key(), version, new Always()),
                         nowMs);
         if (nowMs <= copy.lease().endMs() && copy.lease().readMs() > truth.fenceMs[partition]) {
@@ -396,7 +396,7 @@ class GarbageModelTest {
         ObjectVersion version = StreamWrites.version(write.stream().value(), stream, nowMs);
         commands.get(partition(write.key()))
                 .append(
-                        new CommitObject(
+                        CommitObject.withoutAnnotations(
                                 Given.command(write.stream().value().getLeastSignificantBits()),
                                 Given.BUCKET,
                                 write.key(),

@@ -116,7 +116,7 @@ class LostTailModelTest {
             int id = nextId++;
             nowMs += 1 + random.nextInt(2_000);
             commands.append(
-                    new CommitObject(
+                    CommitObject.withoutAnnotations(
                             Given.command(id),
                             Given.BUCKET,
                             "key" + random.nextInt(3),

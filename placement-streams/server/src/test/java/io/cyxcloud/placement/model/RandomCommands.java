@@ -118,7 +118,7 @@ public final class RandomCommands {
                             Given.BUCKET,
                             key,
                             name(),
-                            new Retention(LockMode.GOVERNANCE, number),
+                            Retention.withoutEventHold(LockMode.GOVERNANCE, number),
                             false,
                             number);
             default -> new DeleteObject(id, Given.BUCKET, key, new Always(), number, name(), false);
@@ -175,7 +175,7 @@ public final class RandomCommands {
                             ? new FenceBucket(id, Given.BUCKET, Given.deletion(1))
                             : new UnfenceBucket(id, Given.BUCKET, Given.deletion(1));
             default ->
-                    new CommitObject(
+                    CommitObject.withoutAnnotations(
                             id,
                             Given.BUCKET,
                             key,

@@ -128,7 +128,7 @@ final class ReplicationQueueTest {
                     sequence % 3 == 0
                             ? new DeleteObject(
                                     at.command(), at.bucket, "k", condition, 1, null, false)
-                            : new CommitObject(
+                            : CommitObject.withoutAnnotations(
                                     at.command(),
                                     at.bucket,
                                     "k",

@@ -93,7 +93,7 @@ final class RewrapTest {
                         ObjectAttributes.DEFAULT.withStorageClass("COMPACT"), null, null);
         at.metadata.execute(
                 new StartUpload(at.command(), at.bucket, "part", upload, template, at.nowMs));
-        var part = new UploadPart(1, "0".repeat(32), at.nowMs, Map.of(), stream());
+        var part = UploadPart.ofOneStream(1, "0".repeat(32), at.nowMs, Map.of(), stream());
         at.metadata.execute(new CommitPart(at.command(), at.bucket, "part", upload, part, false));
 
         assertThat(uses())

@@ -241,7 +241,7 @@ final class SharedStreamTest {
         at.put("source", at.inline(), 0);
         at.metadata.execute(
                 commit(
-                        new UploadPart(
+                        UploadPart.ofOneStream(
                                 1,
                                 Given.etag(1),
                                 1,

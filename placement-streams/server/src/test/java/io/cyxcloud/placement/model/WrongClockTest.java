@@ -205,7 +205,7 @@ class WrongClockTest {
                 Given.version(number, 400)
                         .withBody(new Streamed(List.of(stream)))
                         .withModifiedMs(modifiedMs);
-        return new CommitObject(id(), Given.BUCKET, "k", version, new Always());
+        return CommitObject.withoutAnnotations(id(), Given.BUCKET, "k", version, new Always());
     }
 
     private void tick(long stampMs) {

@@ -201,7 +201,7 @@ class HistoryTablesTest {
     }
 
     private static CommitObject inline(long number, String key) {
-        return new CommitObject(
+        return CommitObject.withoutAnnotations(
                 Given.command(number),
                 Given.BUCKET,
                 key,

@@ -52,7 +52,7 @@ class ObjectScanTest {
             for (int version = 0; version < VERSIONS; version++) {
                 long number = next++;
                 apply(
-                        new CommitObject(
+                        CommitObject.withoutAnnotations(
                                 Given.command(number),
                                 Given.BUCKET,
                                 key(key),
@@ -134,7 +134,7 @@ class ObjectScanTest {
     void decisionCostIsIndependentOfVersionCount() {
         long before = store.rowsRead();
         apply(
-                new CommitObject(
+                CommitObject.withoutAnnotations(
                         Given.command(next++),
                         Given.BUCKET,
                         key(1),

@@ -65,7 +65,7 @@ class StoredSizesTest {
     }
 
     private static CommitObject commit(long content, String key) {
-        return new CommitObject(
+        return CommitObject.withoutAnnotations(
                 Given.command(content),
                 Given.BUCKET,
                 key,

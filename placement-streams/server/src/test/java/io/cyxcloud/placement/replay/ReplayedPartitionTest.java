@@ -236,7 +236,7 @@ class ReplayedPartitionTest {
         StreamManifest stream = streams.removeLast();
         pipe(
                 Topics.OBJECT_COMMANDS,
-                new CommitObject(
+                CommitObject.withoutAnnotations(
                         Given.command(5_000_000 + number),
                         Given.BUCKET,
                         "streamed" + random.nextInt(6),

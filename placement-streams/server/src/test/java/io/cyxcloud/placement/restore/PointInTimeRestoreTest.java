@@ -399,7 +399,7 @@ class PointInTimeRestoreTest {
                         new CreateBucket(Given.command(++number), "bucket", second, "o", "", 1));
         var _ =
                 metadata.execute(
-                        new CommitObject(
+                        CommitObject.withoutAnnotations(
                                 Given.command(++number),
                                 second,
                                 "new",
@@ -473,7 +473,7 @@ class PointInTimeRestoreTest {
 
     private CommitObject commitCommand(String key, long content) {
         ObjectVersion version = Given.version(content, 5);
-        return new CommitObject(
+        return CommitObject.withoutAnnotations(
                 Given.command(1_000_000 + ++number),
                 Given.BUCKET,
                 key,

@@ -166,7 +166,7 @@ class FoldProcessorTest {
     private void append(int... ids) {
         for (int id : ids) {
             log.append(
-                    new CommitObject(
+                    CommitObject.withoutAnnotations(
                             Given.command(id),
                             Given.BUCKET,
                             "key" + id,

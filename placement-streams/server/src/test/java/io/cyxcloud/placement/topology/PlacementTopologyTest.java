@@ -166,7 +166,7 @@ class PlacementTopologyTest {
         pipe(
                 Topics.OBJECT_COMMANDS,
                 RecordKeys.ofObject(Given.BUCKET, key),
-                new CommitObject(
+                CommitObject.withoutAnnotations(
                         Given.command(number),
                         Given.BUCKET,
                         key,
@@ -474,7 +474,7 @@ class PlacementTopologyTest {
         pipe(
                 Topics.OBJECT_COMMANDS,
                 RecordKeys.ofObject(Given.BUCKET, key),
-                new CommitObject(
+                CommitObject.withoutAnnotations(
                         Given.command(number),
                         Given.BUCKET,
                         key,

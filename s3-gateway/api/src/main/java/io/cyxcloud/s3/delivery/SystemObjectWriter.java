@@ -97,7 +97,7 @@ public final class SystemObjectWriter {
                         ObjectContent.withoutParts(digests.md5(), digests.checksums(), stored),
                         attributes);
         var commit =
-                new CommitObject(backend.commandId(), target.bucket(), key, version, condition)
+                CommitObject.withoutAnnotations(backend.commandId(), target.bucket(), key, version, condition)
                         .withOrigin(RequestOrigin.system(task, target.name()));
         backend.readThrough()
                 .source(backend.metadata(), target)

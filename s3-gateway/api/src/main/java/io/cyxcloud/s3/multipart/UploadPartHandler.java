@@ -44,7 +44,7 @@ public final class UploadPartHandler implements OperationHandler {
                 call,
                 bucket,
                 uploadId,
-                new UploadPart(
+                UploadPart.ofOneStream(
                         number,
                         digests.md5(),
                         backend.nowMs().getAsLong(),

@@ -281,7 +281,7 @@ public final class VersionReader {
         String until = retention.childText("RetainUntilDate");
         return mode == null || until == null
                 ? null
-                : new Retention(LockMode.valueOf(mode), IsoTime.parse(until));
+                : Retention.withoutEventHold(LockMode.valueOf(mode), IsoTime.parse(until));
     }
 
     /** A released event hold is an ordinary retention. */
@@ -291,7 +291,7 @@ public final class VersionReader {
         }
         return retention.eventHold() == EventHold.ON
                 ? retention
-                : new Retention(retention.mode(), retention.untilMs());
+                : Retention.withoutEventHold(retention.mode(), retention.untilMs());
     }
 
     /** S3 returns user metadata that is not ASCII as an RFC 2047 word, and MinIO as it was sent. */

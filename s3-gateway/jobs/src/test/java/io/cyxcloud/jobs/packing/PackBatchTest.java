@@ -97,7 +97,7 @@ class PackBatchTest {
                         new ObjectIdentity(new VersionId(ID), 1_000),
                         ObjectContent.withoutParts("etag", Map.of(), body),
                         ObjectAttributes.DEFAULT);
-        var row = new ObjectRow(version, new CommandId(ID), null, 0, true, 2_000);
+        var row = new ObjectRow(version, new CommandId(ID), null, 0, true, 2_000, null);
         return new StoredVersion(new BucketId(ID), key, row, removedMs);
     }
 }

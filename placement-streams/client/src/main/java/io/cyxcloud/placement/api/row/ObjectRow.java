@@ -31,32 +31,6 @@ public record ObjectRow(
         long sinceMs,
         @Nullable ReplicationState replication)
         implements VersionRow {
-    /** Sets {@code replication} to null. */
-    public ObjectRow(
-            ObjectVersion version,
-            CommandId lastCommand,
-            @Nullable UploadId fromUpload,
-            long sequence,
-            boolean nullVersion,
-            long sinceMs) {
-        this(version, lastCommand, fromUpload, sequence, nullVersion, sinceMs, null);
-    }
-
-    /** Creates a row that has not been stored yet. */
-    public ObjectRow(
-            ObjectVersion version,
-            CommandId lastCommand,
-            @Nullable UploadId fromUpload,
-            long sequence,
-            boolean nullVersion) {
-        this(version, lastCommand, fromUpload, sequence, nullVersion, 0);
-    }
-
-    /** Creates a row for a bucket that was never versioned. */
-    public ObjectRow(ObjectVersion version, CommandId lastCommand, @Nullable UploadId fromUpload) {
-        this(version, lastCommand, fromUpload, 0, true);
-    }
-
     @Override
     public VersionId id() {
         return version.id();

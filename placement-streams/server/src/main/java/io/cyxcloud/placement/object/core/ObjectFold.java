@@ -203,7 +203,9 @@ public final class ObjectFold {
                         event.commandId(),
                         event.fromUpload(),
                         event.sequence(),
-                        event.nullVersion()));
+                        event.nullVersion(),
+                        0,
+                        null));
     }
 
     /** Removes the annotations of the versions that an event removed. */

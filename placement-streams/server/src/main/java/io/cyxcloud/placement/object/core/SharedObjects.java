@@ -54,7 +54,8 @@ public final class SharedObjects {
                 row.fromUpload() == null ? null : new UploadId(id.value()),
                 sequence,
                 sequence == 0,
-                sinceMs);
+                sinceMs,
+                null);
     }
 
     /** Returns an object of the source as a clone shows it. See {@link AttributePath#FORK}. */

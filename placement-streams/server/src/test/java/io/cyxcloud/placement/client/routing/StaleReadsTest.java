@@ -78,7 +78,7 @@ class StaleReadsTest {
     }
 
     private static CommitObject commit(long number, String key) {
-        return new CommitObject(
+        return CommitObject.withoutAnnotations(
                 Given.command(number), Given.BUCKET, key, Given.version(number, 5), new Always());
     }
 }

@@ -109,6 +109,10 @@ class TransitionsTest {
                                 .withAttributes(old -> old.withStorageClass(from))
                                 .withModifiedMs(5),
                         Given.command(1),
+                        null,
+                        0,
+                        true,
+                        0,
                         null);
         return Transitions.ofCurrent(lifecycle, BucketRules.NONE, "k", row, nowMs);
     }

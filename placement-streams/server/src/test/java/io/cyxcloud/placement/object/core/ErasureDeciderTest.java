@@ -89,7 +89,7 @@ class ErasureDeciderTest {
 
     private static ObjectState withPast(ObjectState state, ObjectVersion... versions) {
         List<ObjectRow> rows =
-                Arrays.stream(versions).map(v -> new ObjectRow(v, command(1), null)).toList();
+                Arrays.stream(versions).map(v -> new ObjectRow(v, command(1), null, 0, true, 0, null)).toList();
         return state.withHistory(new KeyHistory(rows, Set.of(), 0));
     }
 
@@ -150,15 +150,15 @@ class ErasureDeciderTest {
         ObjectVersion governed =
                 version(1, 5)
                         .withAttributes(old ->
-                                old.withRetention(new Retention(LockMode.GOVERNANCE, LOG_MS + 1)));
+                                old.withRetention(Retention.withoutEventHold(LockMode.GOVERNANCE, LOG_MS + 1)));
         ObjectVersion compliant =
                 version(1, 5)
                         .withAttributes(old ->
-                                old.withRetention(new Retention(LockMode.COMPLIANCE, LOG_MS + 1)));
+                                old.withRetention(Retention.withoutEventHold(LockMode.COMPLIANCE, LOG_MS + 1)));
         ObjectVersion expired =
                 version(1, 5)
                         .withAttributes(old ->
-                                old.withRetention(new Retention(LockMode.COMPLIANCE, LOG_MS)));
+                                old.withRetention(Retention.withoutEventHold(LockMode.COMPLIANCE, LOG_MS)));
         assertRejected(erase(locked(held), null, true), Rejection.OBJECT_LOCKED, "a legal hold");
         assertRejected(erase(locked(compliant), null, true), Rejection.OBJECT_LOCKED, "compliance");
         assertRejected(erase(locked(governed), null, false), Rejection.OBJECT_LOCKED, "governance");
@@ -225,7 +225,7 @@ class ErasureDeciderTest {
         List<ObjectRow> rows =
                 Collections.nCopies(
                         ErasureDecider.ROWS_MAX + 1,
-                        new ObjectRow(version(1, 5), command(1), null));
+                        new ObjectRow(version(1, 5), command(1), null, 0, true, 0, null));
         ObjectState state = given().withHistory(new KeyHistory(rows, Set.of(), 0));
         assertRejected(erase(state, null, false), Rejection.INVALID_ARGUMENT, "10,000");
     }

@@ -191,7 +191,7 @@ class ExpiryDeciderTest {
     void objectLockOverridesLifecycle() {
         ObjectState state =
                 given(rules(BucketVersioning.ENABLED, NONCURRENT), committed(1), committed(2));
-        Retention retention = new Retention(LockMode.GOVERNANCE, 5_000);
+        Retention retention = Retention.withoutEventHold(LockMode.GOVERNANCE, 5_000);
         ObjectState retained =
                 ObjectFold.apply(
                         state,

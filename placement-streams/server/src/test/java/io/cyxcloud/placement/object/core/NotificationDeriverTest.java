@@ -286,7 +286,7 @@ class NotificationDeriverTest {
                         new BucketNotifications("b", "me", List.of(rule)));
         state = ObjectFold.apply(state, ObjectDecider.decide(state, lock, 0).events());
         assertThat(when(commit(1, WriteMethod.PUT))).isEmpty();
-        Retention retention = new Retention(LockMode.COMPLIANCE, 5_000);
+        Retention retention = Retention.withoutEventHold(LockMode.COMPLIANCE, 5_000);
         assertThat(when(new SetObjectRetention(command(2), BUCKET, "k", null, retention, false, 9)))
                 .extracting(ObjectNotification::event)
                 .isEqualTo(events);

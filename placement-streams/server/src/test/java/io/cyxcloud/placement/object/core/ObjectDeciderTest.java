@@ -82,7 +82,7 @@ class ObjectDeciderTest {
     }
 
     private static CommitObject commit(long number, WriteCondition condition) {
-        return new CommitObject(command(number), BUCKET, "k", version(number, 10), condition);
+        return CommitObject.withoutAnnotations(command(number), BUCKET, "k", version(number, 10), condition);
     }
 
     private static ObjectWritten written(long number) {
@@ -142,7 +142,7 @@ class ObjectDeciderTest {
         assertThat(
                         when(
                                         given(),
-                                        new CommitObject(
+                                        CommitObject.withoutAnnotations(
                                                 command(1),
                                                 BUCKET,
                                                 longest,
@@ -153,7 +153,7 @@ class ObjectDeciderTest {
         assertRejected(
                 when(
                         given(),
-                        new CommitObject(
+                        CommitObject.withoutAnnotations(
                                 command(1), BUCKET, longest + "k", version(1, 1), new Always())),
                 Rejection.INVALID_ARGUMENT);
     }
@@ -264,7 +264,7 @@ class ObjectDeciderTest {
         ObjectTemplate template = new ObjectTemplate(ObjectAttributes.DEFAULT, rule, null);
         UploadPart plain = part(1, 11, 5 * MIB);
         UploadPart part =
-                new UploadPart(1, plain.etag(), 5, Map.of("CRC32", "AAAAAA=="), plain.stream());
+                UploadPart.ofOneStream(1, plain.etag(), 5, Map.of("CRC32", "AAAAAA=="), plain.stream());
         ObjectState state =
                 given(
                         new UploadStarted(
@@ -299,7 +299,7 @@ class ObjectDeciderTest {
         Map<Integer, UploadPart> parts = new TreeMap<>();
         for (int number : numbers) {
             UploadPart plain = part(number, 10 + number, 5 * MIB);
-            parts.put(number, new UploadPart(number, plain.etag(), 5, sha, plain.stream()));
+            parts.put(number, UploadPart.ofOneStream(number, plain.etag(), 5, sha, plain.stream()));
         }
         var version = UploadAssembly.assemble(template, parts, complete(numbers));
         var event =

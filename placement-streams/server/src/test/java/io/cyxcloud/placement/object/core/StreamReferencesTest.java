@@ -49,7 +49,7 @@ class StreamReferencesTest {
 
     private List<StreamEvent> commit(long number) {
         return when(
-                new CommitObject(
+                CommitObject.withoutAnnotations(
                         Given.command(number),
                         Given.BUCKET,
                         "k",
@@ -123,7 +123,7 @@ class StreamReferencesTest {
                 .containsExactly(released(1, version(1)), referenced(2, version(2), 1));
         assertThat(
                         when(
-                                new CommitObject(
+                                CommitObject.withoutAnnotations(
                                         Given.command(9),
                                         Given.BUCKET,
                                         "k",

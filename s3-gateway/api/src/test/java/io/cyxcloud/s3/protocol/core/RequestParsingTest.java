@@ -128,7 +128,7 @@ class RequestParsingTest {
 
     @Test
     void parsesObjectLockSettings() {
-        Retention retention = new Retention(LockMode.GOVERNANCE, 1_700_000_000_123L);
+        Retention retention = Retention.withoutEventHold(LockMode.GOVERNANCE, 1_700_000_000_123L);
         assertThat(LockParser.retention(utf8(LockParser.document(retention, 0)), 0))
                 .isEqualTo(retention);
         assertThat(LockParser.retention(utf8("<Retention/>"), 0)).isNull();
