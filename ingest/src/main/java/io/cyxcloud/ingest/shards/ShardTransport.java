@@ -4,7 +4,6 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.client.ShardClient;
-import io.cyxcloud.shardstore.protocol.BufferedUpload;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.cyxcloud.shardstore.protocol.ShardUpload;
 import io.netty.buffer.ByteBuf;
@@ -23,13 +22,8 @@ public interface ShardTransport {
      */
     CompletableFuture<Void> put(NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3);
 
-    /**
-     * Starts streaming a shard of at most {@code lengthBytesMax} bytes. The default collects the
-     * whole shard in memory and calls {@link #put}.
-     */
-    default ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax) {
-        return new BufferedUpload(lengthBytesMax, (bytes, blake3) -> put(node, id, bytes, blake3));
-    }
+    /** Starts streaming a shard of at most {@code lengthBytesMax} bytes. */
+    ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax);
 
     /** Reads a checksum-verified range of a shard. The caller must release the buffer. */
     CompletableFuture<ByteBuf> get(NodeInfo node, ShardId id, int offset, int lengthBytes);

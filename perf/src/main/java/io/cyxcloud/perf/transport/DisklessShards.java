@@ -6,6 +6,7 @@ import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.ShardHandler;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.shardstore.protocol.ShardReceiver;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
@@ -28,6 +29,11 @@ final class DisklessShards implements ShardHandler {
             PeerIdentity from, ShardId id, ShardSlice shard, Bytes blake3) {
         shard.blocks().release();
         return DONE;
+    }
+
+    @Override
+    public ShardReceiver open(PeerIdentity from, ShardId id, int lengthBytesMax) {
+        throw new UnsupportedOperationException("the benchmark sends only whole shards");
     }
 
     @Override

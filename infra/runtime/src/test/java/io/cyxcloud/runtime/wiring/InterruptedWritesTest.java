@@ -24,6 +24,7 @@ import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.cyxcloud.shardstore.protocol.ShardUpload;
 import io.netty.buffer.ByteBuf;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -118,6 +119,11 @@ class InterruptedWritesTest {
         @Override
         public CompletableFuture<Void> put(
                 NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax) {
             throw new UnsupportedOperationException();
         }
 

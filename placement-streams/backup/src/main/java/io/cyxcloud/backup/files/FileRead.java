@@ -22,6 +22,7 @@ import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.cyxcloud.shardstore.protocol.ShardUpload;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
@@ -142,6 +143,11 @@ final class FileRead {
         public CompletableFuture<Void> put(
                 NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
             return transport.put(node, id, payload, blake3);
+        }
+
+        @Override
+        public ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax) {
+            return transport.open(node, id, lengthBytesMax);
         }
 
         @Override

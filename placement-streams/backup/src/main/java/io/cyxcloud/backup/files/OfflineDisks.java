@@ -29,6 +29,7 @@ import io.cyxcloud.shardstore.protocol.ShardLimits;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.cyxcloud.shardstore.protocol.ShardUpload;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
@@ -260,6 +261,11 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
         payload.release();
         return CompletableFuture.failedFuture(
                 new ShardException(ShardFailure.REJECTED, "the disks are opened read-only"));
+    }
+
+    @Override
+    public ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax) {
+        throw new ShardException(ShardFailure.REJECTED, "the disks are opened read-only");
     }
 
     @Override

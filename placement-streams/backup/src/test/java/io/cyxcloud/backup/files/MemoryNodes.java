@@ -20,11 +20,13 @@ import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.shardstore.hash.Blake3;
+import io.cyxcloud.shardstore.protocol.BufferedUpload;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.cyxcloud.shardstore.protocol.ShardUpload;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -120,6 +122,11 @@ final class MemoryNodes implements ShardInventory, ShardTransport, ChunkDirector
         shards(node).put(id, ByteBufUtil.getBytes(payload));
         payload.release();
         return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax) {
+        return new BufferedUpload(lengthBytesMax, (bytes, blake3) -> put(node, id, bytes, blake3));
     }
 
     @Override

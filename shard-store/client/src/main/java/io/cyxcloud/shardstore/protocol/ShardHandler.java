@@ -21,17 +21,11 @@ public interface ShardHandler {
     CompletableFuture<Void> put(PeerIdentity from, ShardId id, ShardSlice shard, Bytes blake3);
 
     /**
-     * Starts receiving a shard in pieces. Failures are reported through the receiver's futures. The
-     * default collects the whole shard in memory and calls {@link #put}.
+     * Starts receiving a shard in pieces. Failures are reported through the receiver's futures.
      *
      * @param lengthBytesMax 1 to {@link ShardLimits#SHARD_SIZE_BYTES_MAX}; the shard may be shorter
      */
-    default ShardReceiver open(PeerIdentity from, ShardId id, int lengthBytesMax) {
-        return new BufferedUpload(
-                        lengthBytesMax,
-                        (bytes, blake3) -> put(from, id, ShardSlice.of(bytes, 0), blake3))
-                .asReceiver();
-    }
+    ShardReceiver open(PeerIdentity from, ShardId id, int lengthBytesMax);
 
     /**
      * Reads the blocks that cover a range. Fails with NOT_FOUND if the shard is absent, CORRUPT on

@@ -3,6 +3,7 @@ package io.cyxcloud.shardstore.server;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.hash.Blake3;
+import io.cyxcloud.shardstore.protocol.BufferedUpload;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
@@ -10,6 +11,7 @@ import io.cyxcloud.shardstore.protocol.ShardHandler;
 import io.cyxcloud.shardstore.protocol.ShardLimits;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.shardstore.protocol.ShardReceiver;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
@@ -59,6 +61,14 @@ public final class InMemoryShardHandler implements ShardHandler {
                     }
                 },
                 executor);
+    }
+
+    @Override
+    public ShardReceiver open(PeerIdentity from, ShardId id, int lengthBytesMax) {
+        return new BufferedUpload(
+                        lengthBytesMax,
+                        (bytes, blake3) -> put(from, id, ShardSlice.of(bytes, 0), blake3))
+                .asReceiver();
     }
 
     @Override

@@ -68,7 +68,7 @@ public final class BufferedUpload implements ShardUpload {
     }
 
     /** Returns this upload as the storing end of another one. */
-    ShardReceiver asReceiver() {
+    public ShardReceiver asReceiver() {
         return new ShardReceiver() {
             @Override
             public CompletableFuture<Void> write(ShardSlice piece) {
