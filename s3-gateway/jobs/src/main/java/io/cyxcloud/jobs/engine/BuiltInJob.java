@@ -32,7 +32,7 @@ public final class BuiltInJob {
         /** Returns cheaply whether a pass may find work. Any thread may call it. */
         boolean hasWork(Metadata metadata, long doneMs);
 
-        /** Makes a pass, and reports its failures itself. Calls do not overlap. */
+        /** Makes a pass, and logs its failures itself. Calls do not overlap. */
         Outcome run(Metadata fenced, long doneMs) throws IOException, InterruptedException;
     }
 
@@ -42,14 +42,19 @@ public final class BuiltInJob {
      * @param count the number of items that it finished
      * @param doneMs all that was due up to this time is done, Unix ms; 0 if the task needs no time
      * @param backsOff whether it wrote data in vain, which must not repeat at the full rate
+     * @param failure why it left work undone; otherwise empty
      */
-    public record Outcome(long count, long doneMs, boolean backsOff) {}
+    public record Outcome(long count, long doneMs, boolean backsOff, String failure) {
+        public Outcome {
+            failure = failure.substring(0, Math.min(failure.length(), JobRun.PROBLEM_CHARS_MAX));
+        }
+    }
 
-    /** The total of the passes' outcomes, and the latest rest. Times are Unix ms. */
-    public record Position(long count, long doneMs, long restStartMs, long restMs)
+    /** The total of the passes' outcomes, and the latest rest and failure. Times are Unix ms. */
+    public record Position(long count, long doneMs, long restStartMs, long restMs, String failure)
             implements JobWork.Cursor {
         public static Position of(JobRow job) {
-            return JobStore.cursor(job, Position.class).orElse(new Position(0, 0, 0, 0));
+            return JobStore.cursor(job, Position.class).orElse(new Position(0, 0, 0, 0, ""));
         }
 
         /** A start far in the future came from a wrong clock, and must not prevent a takeover. */
@@ -59,27 +64,35 @@ public final class BuiltInJob {
 
         Position after(Outcome pass, long nowMs, long pauseMs) {
             if (pass.count() > 0) {
-                return new Position(count + pass.count(), pass.doneMs(), nowMs, pauseMs);
+                return new Position(
+                        count + pass.count(), pass.doneMs(), nowMs, pauseMs, pass.failure());
             }
-            return isResting(nowMs + pauseMs)
-                    ? new Position(count, pass.doneMs(), restStartMs, restMs)
-                    : new Position(
-                            count, pass.doneMs(), nowMs, Math.max(pauseMs, FUTILE_REST.toMillis()));
+            if (!isResting(nowMs + pauseMs)) {
+                long futileMs = Math.max(pauseMs, FUTILE_REST.toMillis());
+                return new Position(count, pass.doneMs(), nowMs, futileMs, pass.failure());
+            }
+            // The text of one failure may differ in each pass, and must not cause a save each time.
+            String shown = failure.isEmpty() || pass.failure().isEmpty() ? pass.failure() : failure;
+            return new Position(count, pass.doneMs(), restStartMs, restMs, shown);
+        }
+
+        Position withoutFailure() {
+            return new Position(count, doneMs, restStartMs, restMs, "");
         }
 
         @Override
         public String summary() {
-            return "";
+            return failure.isEmpty() ? "" : "retrying: " + failure;
         }
     }
 
-    private record Probe(boolean hasWork, long atMs, Duration validFor) {}
+    private record Probe(boolean isAnswered, boolean hasWork, long atMs, Duration validFor) {}
 
     private final Task task;
     private final Duration period;
     private final Metadata metadata;
     private final InstantSource clock;
-    private volatile Probe latest = new Probe(false, 0, Duration.ZERO);
+    private volatile Probe latest = new Probe(false, false, 0, Duration.ZERO);
 
     private BuiltInJob(Task task, Duration period, Metadata metadata, InstantSource clock) {
         this.task = task;
@@ -130,21 +143,23 @@ public final class BuiltInJob {
             return false;
         }
         Probe known = latest;
-        return Math.abs(nowMs - known.atMs()) < known.validFor().toMillis()
-                ? known.hasWork()
-                : probe(at);
+        Probe found =
+                Math.abs(nowMs - known.atMs()) < known.validFor().toMillis() ? known : probe(at);
+        // Only an owner can clear the failure that an earlier one has left.
+        return found.hasWork() || (found.isAnswered() && !at.failure().isEmpty());
     }
 
     /** A partition that is not served must not hold up the engine's other jobs at every poll. */
-    private boolean probe(Position at) {
+    private Probe probe(Position at) {
         Probe found;
         try {
-            found = new Probe(task.hasWork(metadata, at.doneMs()), clock.millis(), period);
+            found = new Probe(true, task.hasWork(metadata, at.doneMs()), clock.millis(), period);
         } catch (MetadataUnavailableException e) {
-            found = new Probe(false, clock.millis(), Collections.min(List.of(period, PROBE_RETRY)));
+            Duration retry = Collections.min(List.of(period, PROBE_RETRY));
+            found = new Probe(false, false, clock.millis(), retry);
         }
         latest = found;
-        return found.hasWork();
+        return found;
     }
 
     private final class Passes implements JobWork {
@@ -159,7 +174,11 @@ public final class BuiltInJob {
 
         @Override
         public Optional<Duration> step() throws IOException, InterruptedException {
-            if (!probe(at)) {
+            Probe found = probe(at);
+            if (!found.hasWork()) {
+                if (found.isAnswered()) {
+                    at = at.withoutFailure();
+                }
                 return Optional.empty();
             }
             if (!at.isResting(clock.millis())) {

@@ -50,7 +50,7 @@ public final class JobRun {
     private static final Duration READER_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration READER_POLL = Duration.ofMillis(100);
     private static final int OUTPUT_CHARS_MAX = 128 << 10;
-    private static final int PROBLEM_CHARS_MAX = 1_500;
+    static final int PROBLEM_CHARS_MAX = 1_500;
 
     private final JobStore store;
     private final JobRow claimed;

@@ -74,10 +74,10 @@ public final class InventoryDelivery implements BuiltInJob.Task {
                             .filter(atMs -> atMs <= nowMs - SETTLE.toMillis())
                             .max()
                             .orElse(doneMs);
-            return new BuiltInJob.Outcome(count, settledMs, false);
+            return new BuiltInJob.Outcome(count, settledMs, false, "");
         } catch (IOException | RuntimeException e) {
             LOG.warn("writing inventory reports failed; retrying: {}", e.toString());
-            return new BuiltInJob.Outcome(count, doneMs, true);
+            return new BuiltInJob.Outcome(count, doneMs, true, e.toString());
         }
     }
 

@@ -60,7 +60,8 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
                                                 counts)
                                         .run(System.currentTimeMillis(), fenced.logMs());
                 long moved = attempt("packing", pass, fenced, counts);
-                return new Outcome(moved, 0, moved == 0 && counts.bytes().sum() > bytesBefore);
+                boolean wroteInVain = moved == 0 && counts.bytes().sum() > bytesBefore;
+                return new Outcome(moved, 0, wroteInVain, counts.takeFailure());
             }
         };
     }
@@ -84,8 +85,8 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
                                                 buckets,
                                                 counts)
                                         .run();
-                return new Outcome(
-                        attempt("lifecycle transitions", pass, fenced, counts), 0, false);
+                long moved = attempt("lifecycle transitions", pass, fenced, counts);
+                return new Outcome(moved, 0, false, counts.takeFailure());
             }
         };
     }
@@ -101,7 +102,7 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
                             .collect(Collectors.toMap(BucketRow::bucket, row -> row)));
         } catch (IOException | RuntimeException e) {
             if (!Thread.currentThread().isInterrupted()) {
-                counts.failures().increment();
+                counts.addFailure(e);
                 LOG.warn("{} failed; retrying later: {}", work, e.toString());
             }
         }

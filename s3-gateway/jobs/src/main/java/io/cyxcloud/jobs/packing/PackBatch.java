@@ -102,7 +102,7 @@ final class PackBatch {
             throw e; // No other pack can be written either.
         } catch (RuntimeException e) {
             failed = e instanceof IngestException;
-            counts.failures().increment();
+            counts.addFailure(e);
             LOG.warn(
                     "cannot write a {} pack; retrying later: {}",
                     storageClass.label(),

@@ -1,5 +1,7 @@
 package io.cyxcloud.jobs.packing;
 
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -8,9 +10,24 @@ import java.util.concurrent.atomic.LongAdder;
  * @param versions versions moved into a new pack, or to another class
  * @param bytes bytes written, without parity
  * @param failures packs and versions that could not be read or written, and passes that failed
+ * @param latestFailure the latest of them that no pass has reported yet; otherwise empty
  */
-public record PackerCounts(LongAdder versions, LongAdder bytes, LongAdder failures) {
+public record PackerCounts(
+        LongAdder versions,
+        LongAdder bytes,
+        LongAdder failures,
+        AtomicReference<String> latestFailure) {
     public PackerCounts() {
-        this(new LongAdder(), new LongAdder(), new LongAdder());
+        this(new LongAdder(), new LongAdder(), new LongAdder(), new AtomicReference<>(""));
+    }
+
+    void addFailure(Exception cause) {
+        failures.increment();
+        latestFailure.set(cause.toString());
+    }
+
+    /** Returns the latest failure since the last call, or an empty text. */
+    String takeFailure() {
+        return Objects.requireNonNull(latestFailure.getAndSet(""));
     }
 }

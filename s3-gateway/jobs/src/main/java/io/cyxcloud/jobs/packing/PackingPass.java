@@ -336,7 +336,7 @@ final class PackingPass {
             if (unreadable.size() < REWRITTEN_MAX) {
                 unreadable.add(pack.pack());
             }
-            counts.failures().increment();
+            counts.addFailure(e);
             LOG.warn("cannot compact pack {}; retrying later: {}", pack.pack(), e.toString());
             return;
         }

@@ -325,7 +325,7 @@ final class TransitionPass {
                             || failure.kind() == IngestException.Kind.STORAGE_FULL)) {
                 unwritable.add(move.target().rules());
             }
-            counts.failures().increment();
+            counts.addFailure(e);
             LOG.warn(
                     "cannot move version {} in bucket {} to {}; retrying later: {}",
                     move.version().id(),

@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.events.job.JobProgress;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.job.JobState;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.Metadata;
@@ -24,8 +26,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs two engines on the production fold. Only the test advances their clocks. */
 class BuiltInJobTest {
@@ -37,6 +42,7 @@ class BuiltInJobTest {
     private final AtomicLong nowMs = new AtomicLong(1_000_000);
     private final AtomicLong probeCount = new AtomicLong();
     private final AtomicBoolean hasWork = new AtomicBoolean();
+    private final AtomicReference<String> failure = new AtomicReference<>("");
 
     /** The client of each pass that has begun. A pass ends when it gets a count. */
     private final BlockingQueue<Metadata> passes = new LinkedBlockingQueue<>();
@@ -105,11 +111,50 @@ class BuiltInJobTest {
     }
 
     @Test
-    void futilePassesChangeTheCursorAboutOnceAMinute() {
-        var at = new BuiltInJob.Position(0, 0, 0, 0);
+    void aFailureIsShownUntilNoWorkIsLeft() throws Exception {
+        failure.set("too few disks");
+        var _ = begin();
+        counts.add(0L);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> job().progress().summary().equals("retrying: too few disks"));
+
+        hasWork.set(false);
+        counts.add(0L);
+        await().atMost(Duration.ofMinutes(1)).until(() -> job().lease().owner().isEmpty());
+        assertThat(job().progress().summary()).isEmpty();
+    }
+
+    @Test
+    void aFormerOwnersFailureIsClearedIfNoWorkIsLeft() {
+        first.poll();
+        String cursor = Json.text(new BuiltInJob.Position(0, 0, 0, 0, "old"));
+        var _ = store.update(ID, job -> job.withProgress(JobProgress.startingAt(cursor)));
+
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> {
+                    pass(PERIOD, second);
+                    return BuiltInJob.Position.of(job()).failure().isEmpty();
+                });
+        assertThat(passes).isEmpty();
+    }
+
+    @Test
+    void aPassSetsAndClearsTheFailureDuringARest() {
+        var resting = new BuiltInJob.Position(0, 0, 0, 60_000, "");
+        var failed = resting.after(new BuiltInJob.Outcome(0, 0, false, "full"), 5_000, 5_000);
+        assertThat(failed.summary()).isEqualTo("retrying: full");
+        assertThat(failed.after(new BuiltInJob.Outcome(0, 0, false, ""), 10_000, 5_000))
+                .isEqualTo(resting);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void futilePassesChangeTheCursorAboutOnceAMinute(boolean fails) {
+        var at = new BuiltInJob.Position(0, 0, 0, 0, "");
         Set<BuiltInJob.Position> saved = new HashSet<>();
         for (long timeMs = 0; timeMs < 600_000; timeMs += 5_000) {
-            at = at.after(new BuiltInJob.Outcome(0, 0, false), timeMs, 5_000);
+            String text = fails ? "failed at " + timeMs : "";
+            at = at.after(new BuiltInJob.Outcome(0, 0, false, text), timeMs, 5_000);
             saved.add(at);
             assertThat(at.isResting(timeMs + 5_000)).isTrue();
         }
@@ -142,7 +187,7 @@ class BuiltInJobTest {
                     public BuiltInJob.Outcome run(Metadata fenced, long doneMs)
                             throws InterruptedException {
                         passes.add(fenced);
-                        return new BuiltInJob.Outcome(counts.take(), 0, false);
+                        return new BuiltInJob.Outcome(counts.take(), 0, false, failure.get());
                     }
                 };
         JobType packing =

@@ -43,6 +43,8 @@ class PackBatchTest {
         assertThat(relocatedAfter(new IllegalArgumentException("injected")))
                 .containsExactly("b", "c");
         assertThat(counts.failures().sum()).isEqualTo(1);
+        assertThat(counts.takeFailure()).contains("injected");
+        assertThat(counts.takeFailure()).isEmpty();
     }
 
     @Test
