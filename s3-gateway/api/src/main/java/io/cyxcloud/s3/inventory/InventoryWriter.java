@@ -12,6 +12,7 @@ import io.cyxcloud.s3.inventory.core.Inventory;
 import io.cyxcloud.s3.inventory.core.Inventory.DataFile;
 import io.cyxcloud.s3.inventory.core.InventoryEntry;
 import io.cyxcloud.s3.inventory.core.InventorySchedule.DueReport;
+import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.request.Backend;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,9 +38,10 @@ public final class InventoryWriter {
     }
 
     /**
-     * Writes a report, unless it already exists or the source or target bucket is gone.
+     * Writes a report, unless it already exists.
      *
-     * @throws io.cyxcloud.s3.protocol.core.S3Exception if the target bucket rejects a write
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception if the source or target bucket is gone, or
+     *     the target rejects a write
      * @throws io.cyxcloud.placement.api.OutOfHistoryException if the snapshot time is outside the
      *     history window
      */
@@ -54,7 +56,8 @@ public final class InventoryWriter {
                         ? null
                         : objects.target(due.configuration().targetBucket(), source.owner());
         if (source == null || target == null) {
-            return;
+            throw S3Error.NO_SUCH_BUCKET.failure(
+                    "the source or target bucket is gone, or their owners differ");
         }
         Inventory inventory =
                 new Inventory(source.name(), source.owner(), due.configuration(), due.atMs());

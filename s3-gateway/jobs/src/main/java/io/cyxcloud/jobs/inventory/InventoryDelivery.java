@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes the inventory reports that are due, oldest first. The job stores one time for all buckets.
- * A new owner tries the later reports again, and the writer skips those that exist.
+ * A new owner tries the later reports again, and the writer skips those that exist. A report that
+ * fails holds that time back, but not the other reports.
  */
 public final class InventoryDelivery implements BuiltInJob.Task {
     private static final Logger LOG = LoggerFactory.getLogger(InventoryDelivery.class);
@@ -55,43 +56,60 @@ public final class InventoryDelivery implements BuiltInJob.Task {
     @Override
     public BuiltInJob.Outcome run(Metadata fenced, long doneMs) {
         long nowMs = fenced.logMs();
+        List<DueReport> due = due(fenced, doneMs, nowMs);
+        finished.retainAll(Set.copyOf(due));
         long count = 0;
-        try {
-            List<DueReport> due = due(fenced, doneMs, nowMs);
-            finished.retainAll(Set.copyOf(due));
-            for (DueReport report : due) {
-                // The configuration may have been deleted while the earlier reports were written.
-                if (!finished.contains(report)
-                        && latest(fenced, report.id(), report.bucket(), nowMs).contains(report)) {
-                    write(fenced, report);
-                    finished.add(report);
-                    count++;
-                }
+        String failure = "";
+        for (DueReport report : due) {
+            if (finished.contains(report) || Thread.currentThread().isInterrupted()) {
+                continue;
             }
-            long settledMs =
-                    due.stream()
-                            .mapToLong(DueReport::atMs)
-                            .filter(atMs -> atMs <= nowMs - SETTLE.toMillis())
-                            .max()
-                            .orElse(doneMs);
-            return new BuiltInJob.Outcome(count, settledMs, false, "");
-        } catch (IOException | RuntimeException e) {
-            LOG.warn("writing inventory reports failed; retrying: {}", e.toString());
-            return new BuiltInJob.Outcome(count, doneMs, true, e.toString());
+            try {
+                count += write(fenced, report, nowMs) ? 1 : 0;
+                finished.add(report);
+            } catch (IOException | RuntimeException e) {
+                failure = "%s: %s".formatted(label(report), e);
+                LOG.warn("writing inventory reports failed; retrying: {}", failure);
+            }
+        }
+        long endMs =
+                due.stream()
+                        .filter(report -> !finished.contains(report))
+                        .mapToLong(report -> report.atMs() - 1)
+                        .reduce(nowMs - SETTLE.toMillis(), Math::min);
+        long settledMs =
+                due.stream()
+                        .mapToLong(DueReport::atMs)
+                        .filter(atMs -> atMs <= endMs)
+                        .max()
+                        .orElse(doneMs);
+        return new BuiltInJob.Outcome(count, settledMs, !failure.isEmpty(), failure);
+    }
+
+    /** Returns false if the report is skipped for good, and throws if it must be tried again. */
+    private boolean write(Metadata metadata, DueReport due, long nowMs) throws IOException {
+        // The configuration may have been deleted while the earlier reports were written.
+        if (!latest(metadata, due.id(), due.bucket(), nowMs).contains(due)) {
+            return false;
+        }
+        try {
+            writer.write(metadata, due);
+            return true;
+        } catch (S3Exception | OutOfHistoryException e) {
+            if (e instanceof S3Exception rejected && rejected.error().isTransient()) {
+                throw e;
+            }
+            LOG.warn(
+                    "skipping inventory {} as of {}: {}",
+                    label(due),
+                    Instant.ofEpochMilli(due.atMs()),
+                    e.getMessage());
+            return false;
         }
     }
 
-    private void write(Metadata metadata, DueReport due) throws IOException {
-        try {
-            writer.write(metadata, due);
-        } catch (S3Exception | OutOfHistoryException e) {
-            LOG.warn(
-                    "skipping inventory report {} of {} as of {}: {}",
-                    due.configuration().id(),
-                    due.bucket(),
-                    Instant.ofEpochMilli(due.atMs()),
-                    e.getMessage());
-        }
+    private static String label(DueReport due) {
+        return "report %s of %s".formatted(due.configuration().id(), due.bucket());
     }
 
     /** A stored time in the future came from a wrong clock, and proves nothing. */

@@ -6,19 +6,25 @@ import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.jobs.engine.BuiltInJob;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.inventory.core.BucketInventories;
 import io.cyxcloud.s3.inventory.core.InventoryConfiguration;
 import io.cyxcloud.s3.inventory.core.InventorySchedule;
+import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class InventoryDeliveryTest {
     private static final long MINUTE_MS = 60_000;
@@ -34,6 +40,7 @@ class InventoryDeliveryTest {
 
     private final Metadata stored = new InMemoryPlacement().metadata();
     private final List<String> written = new ArrayList<>();
+    private final Map<String, S3Error> rejections = new HashMap<>();
     private long nowMs = NOON_MS;
     private boolean fails;
     private long doneMs;
@@ -52,6 +59,9 @@ class InventoryDeliveryTest {
             new InventoryDelivery((_, report) -> {
                 if (fails) {
                     throw new IOException("writes fail in this test");
+                }
+                if (rejections.get(report.bucket()) instanceof S3Error error) {
+                    throw error.failure();
                 }
                 written.add(report.bucket());
             });
@@ -81,6 +91,31 @@ class InventoryDeliveryTest {
         assertThat(pass()).isEmpty();
         fails = false;
         assertThat(pass()).containsExactly("a");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"OPERATION_ABORTED", "REQUEST_TIMEOUT", "SERVICE_UNAVAILABLE"})
+    void aTransientRejectionIsRetriedAndBlocksNoOtherReport(S3Error error) {
+        configure("a", NOON_MS - 20 * MINUTE_MS);
+        configure("b", NOON_MS - 20 * MINUTE_MS);
+        configure("c", NOON_MS - 10 * MINUTE_MS);
+        rejections.put("a", error);
+        assertThat(pass()).containsExactly("b", "c");
+        assertThat(pass()).isEmpty();
+        assertThat(delivery.run(metadata, doneMs).failure()).contains("report d of a");
+
+        rejections.clear();
+        assertThat(pass()).containsExactly("a");
+        assertThat(delivery.hasWork(metadata, doneMs)).isFalse();
+    }
+
+    @Test
+    void aLastingRejectionIsSkippedAndNotCounted() {
+        long atMs = NOON_MS - 10 * MINUTE_MS;
+        configure("a", atMs);
+        rejections.put("a", S3Error.NO_SUCH_BUCKET);
+
+        assertThat(delivery.run(metadata, 0)).isEqualTo(new BuiltInJob.Outcome(0, atMs, false, ""));
     }
 
     private List<String> pass() {

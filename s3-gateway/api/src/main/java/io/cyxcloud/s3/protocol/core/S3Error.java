@@ -271,6 +271,14 @@ public enum S3Error {
         return status;
     }
 
+    /** Returns whether the same request may succeed later, without a change by its sender. */
+    public boolean isTransient() {
+        return (status >= 500 && this != NOT_IMPLEMENTED)
+                || this == OPERATION_ABORTED
+                || this == CONDITIONAL_REQUEST_CONFLICT
+                || this == REQUEST_TIMEOUT;
+    }
+
     /** Returns the default message. */
     public String message() {
         return message;
