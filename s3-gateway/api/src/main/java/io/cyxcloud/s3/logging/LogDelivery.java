@@ -13,7 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -27,13 +29,18 @@ import org.slf4j.LoggerFactory;
  * enabled. Every few minutes it writes one object per bucket and then commits its offsets. Gateways
  * share the work through a consumer group.
  *
- * <p>As in S3, logs that the target bucket rejects are lost. If metadata or nodes are unavailable,
+ * <p>As in S3, logs that the target bucket rejects are lost. After a transient rejection, a bounded
+ * amount waits for the next flush, and the offsets with it. If metadata or nodes are unavailable,
  * delivery is retried and may duplicate some lines.
  */
 public final class LogDelivery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogDelivery.class);
     private static final String GROUP = "cyx-bucket-logs";
     private static final int LINES_BYTES_MAX = 16 << 20;
+
+    /** Leaves room for new lines, so that a failing target does not cause a flush at each poll. */
+    private static final int KEPT_BYTES_MAX = LINES_BYTES_MAX / 2;
+
     private static final int BUCKETS_MAX = 10_000;
 
     /**
@@ -91,7 +98,9 @@ public final class LogDelivery implements AutoCloseable {
             if (System.nanoTime() - flushedNs > flushInterval.toNanos()
                     || linesBytes > LINES_BYTES_MAX) {
                 flush();
-                consumer.commitSync();
+                if (lines.isEmpty()) {
+                    consumer.commitSync();
+                }
                 flushedNs = System.nanoTime();
             }
         }
@@ -121,19 +130,28 @@ public final class LogDelivery implements AutoCloseable {
                 });
     }
 
+    /** Writes the buffered lines, and keeps those that must be tried again. */
     private void flush() throws IOException {
-        for (Map.Entry<BatchKey, ByteArrayOutputStream> batch : lines.entrySet()) {
-            BucketLog log = batch.getKey().log();
+        long keptBytes = 0;
+        for (BatchKey key : List.copyOf(lines.keySet())) {
+            ByteArrayOutputStream batch = Objects.requireNonNull(lines.remove(key));
             try {
-                objects.write(log, batch.getKey().day(), batch.getValue().toByteArray());
+                objects.write(key.log(), key.day(), batch.toByteArray());
             } catch (S3Exception e) {
+                boolean retries =
+                        e.error().isTransient() && keptBytes + batch.size() <= KEPT_BYTES_MAX;
+                if (retries) {
+                    lines.put(key, batch);
+                    keptBytes += batch.size();
+                }
                 LOG.warn(
-                        "target bucket {} rejected an access log object: {}",
-                        log.target().bucket(),
+                        "target bucket {} rejected an access log object, which is {}: {}",
+                        key.log().target().bucket(),
+                        retries ? "tried again later" : "lost",
                         e.getMessage());
             }
         }
-        discardBuffered();
+        linesBytes = keptBytes;
     }
 
     /** Discards the buffered lines and the cached logging settings. */
