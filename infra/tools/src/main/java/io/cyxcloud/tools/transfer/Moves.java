@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,18 +133,30 @@ public final class Moves {
         progress.fileCompleted();
     }
 
-    /** Every object has a Content-Type, for which a file has its name. */
     private static Set<Attribute> lostInFile(RemoteVersion object) {
+        return Stream.of(Attribute.values())
+                .filter(attribute -> isLostInFile(attribute, object))
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean isLostInFile(Attribute attribute, RemoteVersion object) {
         ObjectAttributes all = object.attributes();
-        Map<Attribute, Boolean> isSet =
-                Map.of(
-                        Attribute.HEADERS,
-                                !Set.of("content-type").containsAll(all.headers().keySet()),
-                        Attribute.USER_METADATA, !all.userMetadata().isEmpty(),
-                        Attribute.TAGS, !all.tags().isEmpty(),
-                        Attribute.GRANTS, !object.sharedWith().isEmpty(),
-                        Attribute.ANNOTATIONS, !object.annotations().isEmpty());
-        return isSet.keySet().stream().filter(isSet::get).collect(Collectors.toSet());
+        return switch (attribute) {
+            // Every object has a Content-Type, for which a file has its name.
+            case HEADERS ->
+                    !Set.of("content-type", ObjectAttributes.REDIRECT)
+                            .containsAll(all.headers().keySet());
+            case REDIRECT -> all.headers().containsKey(ObjectAttributes.REDIRECT);
+            case USER_METADATA -> !all.userMetadata().isEmpty();
+            case TAGS -> !all.tags().isEmpty();
+            case GRANTS -> !object.sharedWith().isEmpty();
+            case ANNOTATIONS -> !object.annotations().isEmpty();
+            // These describe how a bucket stores the bytes.
+            case ETAG, CHECKSUMS, PARTS, STORAGE_CLASS, KMS_KEY -> false;
+            // No move keeps these.
+            case VERSION_ID, MODIFIED, RETENTION, EVENT_HOLD, LEGAL_HOLD, OWNER, CUSTOMER_KEY ->
+                    false;
+        };
     }
 
     private static void requireKept(TransferLocation from, Set<Attribute> lost, String reason) {
