@@ -50,7 +50,8 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  cyxcloud salvage data/d* --to restored",
             "  cyxcloud salvage /mnt/disk-* --key-file master.key --to s3:// --endpoint URL",
-            "Exit code: 0 if every object found was recovered, 1 otherwise."
+            "Exit code: 0 if every object found was recovered, 1 otherwise. It is also 1 if the log"
+                    + " has a backup that cannot be read."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class SalvageCommand implements Callable<Integer> {
@@ -175,7 +176,7 @@ public final class SalvageCommand implements Callable<Integer> {
     }
 
     private static String text(SalvageReport report) {
-        return "%,d versions of %,d objects recovered, %,d bytes; %,d failed\n%,d streams: %,d unlabelled, %,d incomplete; %,d inline bodies from the log"
+        return "%,d versions of %,d objects recovered, %,d bytes; %,d failed\n%,d streams: %,d unlabelled, %,d incomplete; %,d inline bodies from the log%s"
                 .formatted(
                         report.versionCount(),
                         report.objectCount(),
@@ -184,6 +185,9 @@ public final class SalvageCommand implements Callable<Integer> {
                         report.streamCount(),
                         report.unlabelledCount(),
                         report.incompleteCount(),
-                        report.loggedCount());
+                        report.loggedCount(),
+                        report.backupFailed()
+                                ? "\nincomplete: the log's backup could not be read; see above"
+                                : "");
     }
 }

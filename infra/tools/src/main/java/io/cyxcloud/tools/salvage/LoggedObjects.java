@@ -1,6 +1,8 @@
 package io.cyxcloud.tools.salvage;
 
+import io.cyxcloud.backup.files.NodeFiles;
 import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.core.StoreImage;
 import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.backup.restore.RestorePlanner;
@@ -47,12 +49,17 @@ import org.apache.kafka.common.utils.Bytes;
  * instance is thread-safe.
  */
 final class LoggedObjects implements AutoCloseable {
+    private static final String WITHOUT_BACKUP =
+            "Objects up to ingest.inlineSizeMax that are not packed yet may be missing, and so may"
+                    + " copies and forks that share their bytes. Purged objects may reappear";
+
     private final List<FoundVersion> versions = new ArrayList<>();
     private final List<FoundVersion> copies = new ArrayList<>();
     private final KnownVersions known = new KnownVersions();
     private final CloseableStack resources = new CloseableStack();
     private final Path directory;
     private final StandaloneRocksStore bytes; // Keyed by wrapped data key, which is unique.
+    private boolean hasFailed;
 
     private LoggedObjects() throws IOException {
         Path created = Files.createTempDirectory("cyxcloud-salvage-log");
@@ -65,19 +72,42 @@ final class LoggedObjects implements AutoCloseable {
     static LoggedObjects read(BackupStore backup, Consumer<String> progress) throws IOException {
         LoggedObjects read = new LoggedObjects();
         try {
+            if (isAbsent(backup)) {
+                progress.accept("the disks hold no backup of the log. " + WITHOUT_BACKUP);
+                return read;
+            }
             RestorePlan plan = RestorePlanner.choose(backup, null, progress);
             read.fold(plan);
+            Instant end = Instant.ofEpochMilli(plan.recoveryPointMs());
             progress.accept(
                     "inline objects are restored as of %s, from the backup of the log"
-                            .formatted(Instant.ofEpochMilli(plan.recoveryPointMs())));
+                            .formatted(end));
+            if (plan.loss() != null) {
+                read.fail("after %s: %s".formatted(end, plan.loss()), progress);
+            }
             return read;
         } catch (IOException | RuntimeException e) {
             read.close();
-            progress.accept(
-                    "objects up to ingest.inlineSizeMax that are not packed yet cannot be restored: "
-                            + e.getMessage());
-            return new LoggedObjects();
+            LoggedObjects none = new LoggedObjects();
+            none.fail(Objects.toString(e.getMessage(), e.toString()), progress);
+            return none;
         }
+    }
+
+    /** Files with too few shards have no names, so a listing omits them. */
+    private static boolean isAbsent(BackupStore backup) throws IOException {
+        return LogBackup.logs(backup).isEmpty()
+                && !(backup instanceof NodeFiles files && files.unreadableCount("logs/") > 0);
+    }
+
+    private void fail(String reason, Consumer<String> progress) {
+        hasFailed = true;
+        progress.accept("cannot read the log's backup (%s). %s".formatted(reason, WITHOUT_BACKUP));
+    }
+
+    /** Returns whether there is a backup, and all or part of it could not be read. */
+    boolean hasFailed() {
+        return hasFailed;
     }
 
     /** Returns the existing inline versions, without their bytes. */

@@ -129,7 +129,8 @@ public final class Salvage implements AutoCloseable {
                     objects.size(),
                     versions.sum(),
                     bytes.sum(),
-                    failed.sum());
+                    failed.sum(),
+                    logged.hasFailed());
         }
     }
 

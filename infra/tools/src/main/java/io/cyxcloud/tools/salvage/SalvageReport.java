@@ -13,6 +13,7 @@ package io.cyxcloud.tools.salvage;
  * @param versionCount versions restored
  * @param byteCount bytes restored
  * @param failedCount versions that could not be restored; each was reported
+ * @param backupFailed whether the log has a backup that could not be read completely
  */
 public record SalvageReport(
         long streamCount,
@@ -22,9 +23,10 @@ public record SalvageReport(
         long objectCount,
         long versionCount,
         long byteCount,
-        long failedCount) {
-    /** Returns whether every identified version was restored. */
+        long failedCount,
+        boolean backupFailed) {
+    /** Returns whether the backup, if any, was read and every identified version was restored. */
     public boolean isComplete() {
-        return failedCount == 0;
+        return failedCount == 0 && !backupFailed;
     }
 }
