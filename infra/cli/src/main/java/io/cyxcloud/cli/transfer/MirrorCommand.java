@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
             "  cyxcloud mirror --delete s3://photos /backup/photos",
             "  cyxcloud mirror --source-profile old s3://photos s3://photos",
             "Exit code: 0 if every copy and deletion succeeded, 1 otherwise. Attributes such as"
-                    + " tags are copied but not compared; use cp to copy an object again."
+                    + " tags are compared until a copy is complete; use cp to copy later changes."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class MirrorCommand implements Callable<Integer> {
@@ -85,6 +85,7 @@ public final class MirrorCommand implements Callable<Integer> {
             throw new OperatorException(
                     "%s is empty; refusing to delete everything in %s".formatted(source, target));
         }
+        save(mirror);
         if (dryRun) {
             show(
                     Stream.concat(
@@ -93,7 +94,6 @@ public final class MirrorCommand implements Callable<Integer> {
                                     surplus.stream()
                                             .map(item -> new Change("delete", item.label())))
                             .toList());
-            save(mirror);
             return 0;
         }
         boolean isComplete;

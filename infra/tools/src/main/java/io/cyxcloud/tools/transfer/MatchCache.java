@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * The matches that the last run of a mirror found. Each mirror has one file, with a digest of a
- * name and its match on each line. A match never becomes false, so a stale, damaged or missing file
- * only costs comparisons. Blocking and thread-safe.
+ * name and its match on each line. A damaged or missing file only costs comparisons. Blocking and
+ * thread-safe.
  */
 final class MatchCache {
     /** Removes the files of mirrors that no longer run, and spares a monthly one. */

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One run of a mirror. An item is skipped only if its content is known to be equal on both sides:
  * either {@link ListedContent} finds that now, or an earlier run did and neither side has changed.
+ * Between buckets, the first match also needs the attributes, because some follow the content.
  *
  * <p>The times of the two sides are never compared. Even an object that is newer than its file's
  * ctime may be outdated: the file's directory was renamed, the file changed before the commit, or
@@ -56,7 +57,10 @@ public final class Mirror {
         this.source = source;
         this.target = target;
         this.start = start;
-        this.cache = new MatchCache(cacheDirectory, identity(source) + "\0" + identity(target));
+        this.cache =
+                new MatchCache(
+                        cacheDirectory,
+                        identity(source) + "\0" + identity(target) + "\0" + transfers.copiesTags());
     }
 
     /** Leaves out the endpoint, because {@code --direct} has another one in each run. */
@@ -99,7 +103,7 @@ public final class Mirror {
         return plan;
     }
 
-    /** Returns null if the contents differ or cannot be read. The copy then reports any failure. */
+    /** Returns null if the two differ or cannot be read. The copy then reports any failure. */
     private @Nullable ContentMatch compare(TransferItem item, TransferItem copy) {
         String name = item.name();
         try {
@@ -111,10 +115,15 @@ public final class Mirror {
                 return compare(name, file, original);
             }
             var match = new ContentMatch(List.of(item.etag(), copy.etag()), null);
+            if (item.sizeBytes() != copy.sizeBytes()) {
+                return null;
+            }
             boolean isSame =
-                    item.sizeBytes() == copy.sizeBytes()
-                            && (cache.contains(name, match)
-                                    || original.matches(content(transfers.target(), target, copy)));
+                    cache.contains(name, match)
+                            || (original.matches(content(transfers.target(), target, copy))
+                                    && transfers.isFinished(
+                                            (Remote) source.resolve(name),
+                                            (Remote) target.resolve(name)));
             return isSame ? match : null;
         } catch (IOException | OperatorException _) {
             return null;
@@ -157,7 +166,10 @@ public final class Mirror {
         return true;
     }
 
-    /** Saves the matches of this run, so that the next one need not read their content. */
+    /**
+     * Saves the matches of this run, so that the next one need not compare them. Call it before
+     * {@link #apply} too: an interrupted copy can have the ETag of an earlier, complete one.
+     */
     public void save() throws IOException {
         cache.write(matches.entrySet().stream().filter(one -> isSettled(one.getValue())), start);
     }

@@ -81,6 +81,10 @@ public final class Transfers {
         return endpoint;
     }
 
+    boolean copiesTags() {
+        return settings.tags();
+    }
+
     /**
      * Returns whether both endpoints serve the same bucket under this name. Two URLs can lead to
      * one cluster, so it starts an upload at the target and looks for it at the source.
@@ -413,9 +417,7 @@ public final class Transfers {
                         return written;
                     });
         } catch (OperatorException e) {
-            if (copier.path() == AttributePath.MV
-                    || original.hasAttachments()
-                    || RejectedRequestException.statusOf(e) != 403) {
+            if (!mayStayUnchecked(copier, original, e)) {
                 throw new OperatorException(
                         "the content was copied, and its source was kept: " + e.getMessage(), e);
             }
@@ -424,6 +426,31 @@ public final class Transfers {
                     .accept(key, "the copy was not checked, because reading it is denied");
         }
         return new ContentMatch(List.of(original.listed().etag(), written.etag()), null);
+    }
+
+    /** Returns whether an existing copy passes the check of its attributes that a new one gets. */
+    boolean isFinished(Remote from, Remote to) {
+        RemoteVersion original = read(AttributePath.CP, from, to);
+        var copier =
+                new VersionCopier(
+                        source.bucket(from.bucket()),
+                        endpoint.bucket(to.bucket()),
+                        AttributePath.CP,
+                        overrides(),
+                        context(_ -> {}, (_, _) -> {}));
+        try {
+            return endpoint.request(_ -> copier.isFinished(original, to.key()));
+        } catch (OperatorException e) {
+            return mayStayUnchecked(copier, original, e);
+        }
+    }
+
+    /** A copy that one request has created need not be readable, while its source remains. */
+    private static boolean mayStayUnchecked(
+            VersionCopier copier, RemoteVersion original, OperatorException failure) {
+        return copier.path() != AttributePath.MV
+                && !original.hasAttachments()
+                && RejectedRequestException.statusOf(failure) == 403;
     }
 
     /** Returns only if the object has the file's current content. */

@@ -47,6 +47,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs transfers against a bucket in memory. */
 class TransfersTest {
     private static final Remote BUCKET = new Remote("bucket", "");
+    private static final String ANNOTATED =
+            "<AnnotationList><Annotations><E><AnnotationName>n</AnnotationName></E></Annotations></AnnotationList>";
 
     private final Map<String, String> objects = new ConcurrentSkipListMap<>();
     private final AtomicReference<String> textAtCommit = new AtomicReference<>("");
@@ -54,6 +56,9 @@ class TransfersTest {
     private final List<String> objectRequests = new CopyOnWriteArrayList<>();
     private final AtomicReference<UnaryOperator<String>> etags =
             new AtomicReference<>(TransfersTest::md5);
+    private final Map<String, String> annotations = new ConcurrentHashMap<>();
+    private final AtomicBoolean deniesAnnotating = new AtomicBoolean();
+    private final AtomicReference<String> unreadableKey = new AtomicReference<>("none");
     private final StringWriter errors = new StringWriter();
     private final TransferProgress progress =
             new TransferProgress(new PrintWriter(errors), false, 2, 0);
@@ -278,6 +283,38 @@ class TransfersTest {
     }
 
     @Test
+    void aMirrorFailsUntilACopyHasItsAnnotations() throws IOException {
+        Remote source = new Remote("bucket", "a");
+        Remote target = new Remote("bucket", "b");
+        objects.put("a/k", "1");
+        annotations.put("a/k", "text");
+        deniesAnnotating.set(true);
+        for (int run = 0; run < 2; run++) {
+            Mirror mirror = new Mirror(transfers, source, target, cache, Instant.now());
+            assertThat(mirror.apply(mirror.plan().copies(), List.of(), progress)).isFalse();
+            mirror.save();
+            assertThat(objects).containsEntry("b/k", "1");
+        }
+
+        deniesAnnotating.set(false);
+        assertThat(mirror(source, target)).isOne();
+        assertThat(annotations).containsEntry("b/k", "text");
+        assertUnchanged(source, target);
+    }
+
+    @Test
+    void aMirrorAcceptsAnUnreadableCopyUnlessItNeedsAnnotations() throws IOException {
+        Remote source = new Remote("bucket", "a");
+        Remote target = new Remote("bucket", "b");
+        objects.putAll(Map.of("a/k", "1", "b/k", "1"));
+        unreadableKey.set("b/k");
+        assertThat(plan(source, target).copies()).isEmpty();
+
+        annotations.put("a/k", "text");
+        assertThat(plan(source, target).copies()).hasSize(1);
+    }
+
+    @Test
     void aFileThatHasJustChangedIsComparedAgain() throws IOException {
         isEncrypted.set(true);
         objects.put("key", "1");
@@ -399,6 +436,11 @@ class TransfersTest {
             String query = Objects.toString(exchange.getRequestURI().getQuery(), "");
             String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
             String method = exchange.getRequestMethod();
+            boolean annotates = method.equals("PUT") && query.startsWith("annotation");
+            if (key.equals(unreadableKey.get()) || (annotates && deniesAnnotating.get())) {
+                exchange.sendResponseHeaders(403, -1);
+                return;
+            }
             String response = key.isEmpty() ? listing(query) : objects.getOrDefault(key, "");
             if (query.startsWith("uploads")) {
                 response = "<Started><UploadId>1</UploadId></Started>";
@@ -415,12 +457,20 @@ class TransfersTest {
             if (exchange.getRequestHeaders().getFirst("x-amz-copy-source") instanceof String from) {
                 objects.put(key, objects.getOrDefault(from.replaceFirst("^/?bucket/", ""), ""));
                 response = "<Copied><ETag>%s</ETag></Copied>".formatted(etag(key));
-            } else if (query.matches("(tagging|annotation).*")) {
+            } else if (annotates) {
+                annotations.put(key, body);
+            } else if (query.contains("annotationName")) {
+                response = annotations.getOrDefault(key, "");
+            } else if (query.startsWith("annotation")) {
+                response = annotations.containsKey(key) ? ANNOTATED : "<AnnotationList/>";
+            } else if (query.startsWith("tagging")) {
                 response = "";
             }
             var headers = exchange.getResponseHeaders();
-            headers.set("ETag", etag(key));
-            headers.set("Last-Modified", "Mon, 04 Mar 2019 05:06:07 GMT");
+            if (!query.startsWith("annotation")) {
+                headers.set("ETag", etag(key));
+                headers.set("Last-Modified", "Mon, 04 Mar 2019 05:06:07 GMT");
+            }
             headers.set("Content-Length", Integer.toString(response.length()));
             boolean hasBody = !method.equals("HEAD") && !response.isEmpty();
             exchange.sendResponseHeaders(200, hasBody ? response.length() : -1);

@@ -103,11 +103,15 @@ public record VersionCopier(
     public void requireKept(String key, Set<Attribute> lost) throws ProtocolException {
         String text =
                 "the target did not keep, or does not show, the " + RemoteVersion.labels(lost);
-        if (lost.equals(Set.of(Attribute.CHECKSUMS)) && path != AttributePath.MV) {
+        if (isTolerated(lost)) {
             context.notes().accept(key, text);
         } else if (!lost.isEmpty()) {
             throw new ProtocolException(text);
         }
+    }
+
+    private boolean isTolerated(Set<Attribute> lost) {
+        return lost.equals(Set.of(Attribute.CHECKSUMS)) && path != AttributePath.MV;
     }
 
     /**
@@ -123,6 +127,19 @@ public record VersionCopier(
                 || found.sizeBytes() != original.listed().sizeBytes()) {
             throw new ProtocolException("the copy has been replaced, or is incomplete");
         }
+        requireKept(key, readBack(original, found, head).update(CopiedVersion.ATTACHED));
+    }
+
+    /** Returns whether a key's current version has the attributes that {@link #finish} requires. */
+    public boolean isFinished(RemoteVersion original, String key) throws IOException {
+        Headers head = VersionReader.head(target, key, null);
+        Set<Attribute> lost =
+                readBack(original, RemoteBucket.described(key, null, head), head).differences();
+        return lost.isEmpty() || isTolerated(lost);
+    }
+
+    private CopiedVersion readBack(RemoteVersion original, ListedKeyVersion found, Headers head)
+            throws IOException {
         Predicate<Attribute> isChecked =
                 attribute ->
                         switch (attribute) {
@@ -131,9 +148,8 @@ public record VersionCopier(
                             case ANNOTATIONS -> !original.annotations().isEmpty();
                             default -> path.keeps(attribute);
                         };
-
-        RemoteVersion copy = VersionReader.read(target, found, head, isChecked);
-        requireKept(key, new CopiedVersion(this, original, copy).update(CopiedVersion.ATTACHED));
+        return new CopiedVersion(
+                this, original, VersionReader.read(target, found, head, isChecked));
     }
 
     /** Returns the headers that create a copy, and notes what they leave out. */
