@@ -50,12 +50,13 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  cyxcloud salvage data/d* --to restored",
             "  cyxcloud salvage /mnt/disk-* --key-file master.key --to s3:// --endpoint URL",
-            "Exit code: 0 if every object found was recovered, 1 otherwise. It is also 1 if the log"
-                    + " has a backup that cannot be read."
+            "Exit code: 0 if everything found was recovered; 1 if an object was not, or the log has a"
+                    + " backup that cannot be read; otherwise 3 if some data could not be identified."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class SalvageCommand implements Callable<Integer> {
     private static final int CUSTOMER_KEY_FILE_BYTES_MAX = 256;
+    private static final int EXIT_UNIDENTIFIED = 3;
 
     @Parameters(
             paramLabel = "DIR",
@@ -117,7 +118,12 @@ public final class SalvageCommand implements Callable<Integer> {
         try (Salvage salvage = new Salvage(directories, keys(), customerKeys(), err::println)) {
             SalvageReport report = run(salvage);
             Terminal.print(spec, json ? EventJson.render(report) : text(report));
-            return report.isComplete() ? 0 : 1;
+            if (report.unidentifiedCount() > 0) {
+                err.printf(
+                        "%,d streams could not be identified. They are objects whose disks or key are missing, or else annotations and the remains of interrupted writes and deletions%n",
+                        report.unidentifiedCount());
+            }
+            return !report.isComplete() ? 1 : report.unidentifiedCount() > 0 ? EXIT_UNIDENTIFIED : 0;
         }
     }
 

@@ -259,8 +259,7 @@ class PackingIT {
         Path restored = scratch.resolve("restored");
 
         String output =
-                Commands.output(
-                        "salvage",
+                Commands.salvage(
                         cluster.directory().toString(),
                         "--to",
                         restored.toString(),

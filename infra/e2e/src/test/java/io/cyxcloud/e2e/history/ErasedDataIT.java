@@ -227,8 +227,7 @@ class ErasedDataIT {
         assertThat(search.inBackup(nodes, keys())).isEmpty();
 
         Path recovered = directory.resolve("recovered");
-        cyxcloud(
-                "salvage",
+        Commands.salvage(
                 nodes.toString(),
                 "--to",
                 recovered.resolve("salvage").toString(),

@@ -85,6 +85,7 @@ class DisasterIT {
                 MachineOptions.disksIn(scratch.resolve("data"), 4).stream()
                         .map(path -> Disk.in(path).orElseThrow())
                         .toList();
+        assertSalvageOfTooFewDisksFails(disks.getFirst(), directory.resolve("nothing"));
         loseLog(disks);
         assertThatThrownBy(() -> start(scratch)).hasMessageContaining("cyxcloud recover");
         assertThat(recover(0, disks, "--dry-run")).contains("Plan: ", "of log 000001-");
@@ -119,6 +120,12 @@ class DisasterIT {
                             assertThat(verify.differences())
                                     .allMatch(one -> one.startsWith("shard-uncounted")));
         }
+    }
+
+    private static void assertSalvageOfTooFewDisksFails(Disk only, Path to) {
+        StringWriter output = new StringWriter();
+        assertThat(Commands.run(output, "salvage", only.root().toString(), "--to=" + to)).isNotZero();
+        assertThat(output.toString()).contains("streams could not be identified");
     }
 
     private static void assertExportIsBounded(

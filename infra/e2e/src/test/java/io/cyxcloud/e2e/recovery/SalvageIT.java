@@ -102,8 +102,7 @@ class SalvageIT {
                 .join();
         s3.deleteBucket(b -> b.bucket(BUCKET)).join();
         String output =
-                Commands.output(
-                        "salvage",
+                Commands.salvage(
                         copy.toString(),
                         "--to",
                         "s3://",
@@ -143,8 +142,7 @@ class SalvageIT {
                         .getLast();
         assertThat(get("twice", noncurrent.versionId()).asByteArrayUnsafe()).isEqualTo(old);
 
-        Commands.output(
-                "salvage",
+        Commands.salvage(
                 copy.toString(),
                 "--to",
                 files.toString(),

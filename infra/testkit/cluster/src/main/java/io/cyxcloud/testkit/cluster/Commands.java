@@ -1,5 +1,6 @@
 package io.cyxcloud.testkit.cluster;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.cli.CyxCloud;
@@ -20,6 +21,19 @@ public final class Commands {
     public static String output(int exitCode, String... arguments) {
         StringWriter output = new StringWriter();
         assertThat(run(output, arguments)).as("%s", output).isEqualTo(exitCode);
+        return output.toString();
+    }
+
+    /**
+     * Runs {@code salvage}, asserts that it recovered all that it could identify, and returns its
+     * output. The disks of a live cluster also hold the remains of writes and deletions.
+     */
+    public static String salvage(String... arguments) {
+        StringWriter output = new StringWriter();
+        String[] all = Stream.concat(Stream.of("salvage"), Stream.of(arguments)).toArray(String[]::new);
+        int exitCode = run(output, all);
+        boolean isUncertain = output.toString().contains("could not be identified");
+        assertThat(exitCode).as("%s", output).isEqualTo(isUncertain ? 3 : 0);
         return output.toString();
     }
 
