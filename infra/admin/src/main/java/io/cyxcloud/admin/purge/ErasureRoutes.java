@@ -49,8 +49,7 @@ public final class ErasureRoutes {
                         request -> BucketRoutes.objectArn(request.bucket(), request.key()),
                         routes::erase),
                 Route.of(PurgeApi.LIST, (_, _) -> routes.list()),
-                Route.of(
-                        PurgeApi.COMPLETION, (_, ticket) -> routes.progress().completion(ticket)),
+                Route.of(PurgeApi.COMPLETION, (_, ticket) -> routes.progress().completion(ticket)),
                 Route.of(PurgeApi.COPIES, (_, _) -> routes.progress().copies(null)),
                 Route.of(
                         PurgeApi.COMPLETE,

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints for purges. A purged object is unreadable at once, and is then removed from
- * the disks.
+ * The endpoints for purges. A purged object is unreadable at once, and is then removed from the
+ * disks.
  */
 public final class PurgeApi {
     /**
@@ -32,7 +32,8 @@ public final class PurgeApi {
     public record PendingList(long count, String waitingFor, List<Pending> oldest) {}
 
     /**
-     * Identifies the purges and completion requests up to some moment. Without offsets, that is now.
+     * Identifies the purges and completion requests up to some moment. Without offsets, that is
+     * now.
      */
     public record Ticket(List<Long> offsets, long purgeOffset) {
         public static final Ticket NOW = new Ticket(List.of(), 0);

@@ -123,7 +123,9 @@ public final class SalvageCommand implements Callable<Integer> {
                         "%,d streams could not be identified. They are objects whose disks or key are missing, or else annotations and the remains of interrupted writes and deletions%n",
                         report.unidentifiedCount());
             }
-            return !report.isComplete() ? 1 : report.unidentifiedCount() > 0 ? EXIT_UNIDENTIFIED : 0;
+            return !report.isComplete()
+                    ? 1
+                    : report.unidentifiedCount() > 0 ? EXIT_UNIDENTIFIED : 0;
         }
     }
 

@@ -124,7 +124,8 @@ class DisasterIT {
 
     private static void assertSalvageOfTooFewDisksFails(Disk only, Path to) {
         StringWriter output = new StringWriter();
-        assertThat(Commands.run(output, "salvage", only.root().toString(), "--to=" + to)).isNotZero();
+        assertThat(Commands.run(output, "salvage", only.root().toString(), "--to=" + to))
+                .isNotZero();
         assertThat(output.toString()).contains("streams could not be identified");
     }
 

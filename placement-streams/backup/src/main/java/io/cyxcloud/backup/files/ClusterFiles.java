@@ -367,7 +367,8 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
                                 new ObjectBody.Streamed(List.of(stream))),
                         ObjectAttributes.DEFAULT.withStorageClass(storageClass.name()));
         return metadata.execute(
-                CommitObject.withoutAnnotations(commandId(), SystemBucket.ID, name, version, condition)
+                CommitObject.withoutAnnotations(
+                                commandId(), SystemBucket.ID, name, version, condition)
                         .withOrigin(ORIGIN));
     }
 

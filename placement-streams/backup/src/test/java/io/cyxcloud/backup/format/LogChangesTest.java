@@ -32,6 +32,7 @@ class LogChangesTest {
                         ObjectContent.withoutParts(
                                 "new", Map.of(), new ObjectBody.Streamed(List.of())),
                         ObjectAttributes.DEFAULT);
-        return CommitObject.withoutAnnotations(new CommandId(id), SystemBucket.ID, "file", version, condition);
+        return CommitObject.withoutAnnotations(
+                new CommandId(id), SystemBucket.ID, "file", version, condition);
     }
 }

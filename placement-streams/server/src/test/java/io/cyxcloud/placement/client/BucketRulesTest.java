@@ -153,7 +153,8 @@ class BucketRulesTest {
         ObjectWritten written =
                 (ObjectWritten)
                         metadata.execute(
-                                CommitObject.withoutAnnotations(command(), bucket, key, version, new Always()));
+                                CommitObject.withoutAnnotations(
+                                        command(), bucket, key, version, new Always()));
         return requireNonNull(written.name());
     }
 

@@ -168,7 +168,8 @@ class ModelTest {
         long content = next++;
         WriteCondition condition = random.nextInt(5) == 0 ? new IfAbsent() : new Always();
         var version = Given.version(content, content % 100);
-        CommitObject commit = CommitObject.withoutAnnotations(command(), id, key, version, condition);
+        CommitObject commit =
+                CommitObject.withoutAnnotations(command(), id, key, version, condition);
         ObjectReply reply = metadata.execute(commit);
         Model bucket = model.get(name);
         if (bucket == null) {

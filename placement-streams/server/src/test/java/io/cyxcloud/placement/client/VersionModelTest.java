@@ -293,7 +293,8 @@ class VersionModelTest {
                     version.withAttributes(old -> old.withRetention(retention()))
                             .withAttributes(old -> old.withLegalHold(random.nextInt(5) == 0));
         }
-        CommitObject commit = CommitObject.withoutAnnotations(command(), bucket.id, key, version, condition);
+        CommitObject commit =
+                CommitObject.withoutAnnotations(command(), bucket.id, key, version, condition);
         ObjectReply reply = metadata.execute(commit);
         Rejection expectedRejection = violation(bucket.current(key), condition);
         if (expectedRejection == null

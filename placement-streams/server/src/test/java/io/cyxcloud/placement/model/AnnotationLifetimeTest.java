@@ -302,7 +302,8 @@ final class AnnotationLifetimeTest {
                         .withIdentity(
                                 new ObjectIdentity(new VersionId(at.command().value()), at.nowMs))
                         .withBody(at.streamed());
-        at.metadata.execute(CommitObject.withoutAnnotations(at.command(), at.bucket, "k", other, new Always()));
+        at.metadata.execute(
+                CommitObject.withoutAnnotations(at.command(), at.bucket, "k", other, new Always()));
         annotate("added", at.inline());
         TestRestore.run(at.restore(then, () -> {}));
         assertThat(at.current("k").version().attributes())

@@ -97,7 +97,8 @@ public final class SystemObjectWriter {
                         ObjectContent.withoutParts(digests.md5(), digests.checksums(), stored),
                         attributes);
         var commit =
-                CommitObject.withoutAnnotations(backend.commandId(), target.bucket(), key, version, condition)
+                CommitObject.withoutAnnotations(
+                                backend.commandId(), target.bucket(), key, version, condition)
                         .withOrigin(RequestOrigin.system(task, target.name()));
         backend.readThrough()
                 .source(backend.metadata(), target)

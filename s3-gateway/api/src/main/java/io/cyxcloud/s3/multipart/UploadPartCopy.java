@@ -111,7 +111,8 @@ public final class UploadPartCopy implements OperationHandler {
                 call,
                 bucket,
                 uploadId,
-                UploadPart.ofOneStream(number, etag, nowMs, stored.digests().checksums(), stored.stream()),
+                UploadPart.ofOneStream(
+                        number, etag, nowMs, stored.digests().checksums(), stored.stream()),
                 /* copied= */ true);
         return CopySupport.result(
                 "CopyPartResult", etag, nowMs, stored.digests(), found, row.name(), key);

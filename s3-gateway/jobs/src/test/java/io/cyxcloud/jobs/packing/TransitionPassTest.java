@@ -260,7 +260,9 @@ class TransitionPassTest {
                         new ObjectIdentity(new VersionId(UUID.randomUUID()), 1),
                         ObjectContent.withoutParts("etag", Map.of(), body),
                         ObjectAttributes.DEFAULT);
-        metadata.execute(CommitObject.withoutAnnotations(id(), BUCKET, key, version, new WriteCondition.Always()));
+        metadata.execute(
+                CommitObject.withoutAnnotations(
+                        id(), BUCKET, key, version, new WriteCondition.Always()));
         return body;
     }
 

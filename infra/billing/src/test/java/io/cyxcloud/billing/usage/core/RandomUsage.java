@@ -356,7 +356,8 @@ final class RandomUsage {
             case 3 -> delete(partition, bucket, key, of);
             case 4 -> {
                 UploadPart part =
-                        UploadPart.ofOneStream(1 + random.nextInt(3), "", nowMs, Map.of(), manifest(size));
+                        UploadPart.ofOneStream(
+                                1 + random.nextInt(3), "", nowMs, Map.of(), manifest(size));
                 of.put(List.of("upload", key, part.number()), size);
                 add(
                         partition,

@@ -1,11 +1,11 @@
 package io.cyxcloud.testkit.cluster;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.cli.CyxCloud;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** Runs {@code cyxcloud} commands in this process. */
@@ -30,7 +30,8 @@ public final class Commands {
      */
     public static String salvage(String... arguments) {
         StringWriter output = new StringWriter();
-        String[] all = Stream.concat(Stream.of("salvage"), Stream.of(arguments)).toArray(String[]::new);
+        String[] all =
+                Stream.concat(Stream.of("salvage"), Stream.of(arguments)).toArray(String[]::new);
         int exitCode = run(output, all);
         boolean isUncertain = output.toString().contains("could not be identified");
         assertThat(exitCode).as("%s", output).isEqualTo(isUncertain ? 3 : 0);

@@ -33,7 +33,8 @@ public record AnnotationRow(
                         ObjectAttributes.DEFAULT
                                 .withStorageClass(annotation.storageClass())
                                 .withEncryption(encryption));
-        return new ObjectRow(text, new CommandId(id().value()), null, Annotation.SEQUENCE, false, 0, null);
+        return new ObjectRow(
+                text, new CommandId(id().value()), null, Annotation.SEQUENCE, false, 0, null);
     }
 
     /** Returns this row with the body and the encryption of a changed {@link #text}. */

@@ -89,7 +89,9 @@ class ErasureDeciderTest {
 
     private static ObjectState withPast(ObjectState state, ObjectVersion... versions) {
         List<ObjectRow> rows =
-                Arrays.stream(versions).map(v -> new ObjectRow(v, command(1), null, 0, true, 0, null)).toList();
+                Arrays.stream(versions)
+                        .map(v -> new ObjectRow(v, command(1), null, 0, true, 0, null))
+                        .toList();
         return state.withHistory(new KeyHistory(rows, Set.of(), 0));
     }
 
@@ -150,15 +152,20 @@ class ErasureDeciderTest {
         ObjectVersion governed =
                 version(1, 5)
                         .withAttributes(old ->
-                                old.withRetention(Retention.withoutEventHold(LockMode.GOVERNANCE, LOG_MS + 1)));
+                                old.withRetention(
+                                        Retention.withoutEventHold(
+                                                LockMode.GOVERNANCE, LOG_MS + 1)));
         ObjectVersion compliant =
                 version(1, 5)
                         .withAttributes(old ->
-                                old.withRetention(Retention.withoutEventHold(LockMode.COMPLIANCE, LOG_MS + 1)));
+                                old.withRetention(
+                                        Retention.withoutEventHold(
+                                                LockMode.COMPLIANCE, LOG_MS + 1)));
         ObjectVersion expired =
                 version(1, 5)
                         .withAttributes(old ->
-                                old.withRetention(Retention.withoutEventHold(LockMode.COMPLIANCE, LOG_MS)));
+                                old.withRetention(
+                                        Retention.withoutEventHold(LockMode.COMPLIANCE, LOG_MS)));
         assertRejected(erase(locked(held), null, true), Rejection.OBJECT_LOCKED, "a legal hold");
         assertRejected(erase(locked(compliant), null, true), Rejection.OBJECT_LOCKED, "compliance");
         assertRejected(erase(locked(governed), null, false), Rejection.OBJECT_LOCKED, "governance");

@@ -97,7 +97,8 @@ public final class Given {
     }
 
     public static UploadPart part(int number, long content, long lengthBytes) {
-        return UploadPart.ofOneStream(number, etag(content), 5_000, Map.of(), stream(content, lengthBytes));
+        return UploadPart.ofOneStream(
+                number, etag(content), 5_000, Map.of(), stream(content, lengthBytes));
     }
 
     /** Returns an ETag of 32 hex digits. */

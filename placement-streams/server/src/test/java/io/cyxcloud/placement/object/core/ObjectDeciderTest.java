@@ -82,7 +82,8 @@ class ObjectDeciderTest {
     }
 
     private static CommitObject commit(long number, WriteCondition condition) {
-        return CommitObject.withoutAnnotations(command(number), BUCKET, "k", version(number, 10), condition);
+        return CommitObject.withoutAnnotations(
+                command(number), BUCKET, "k", version(number, 10), condition);
     }
 
     private static ObjectWritten written(long number) {
@@ -264,7 +265,8 @@ class ObjectDeciderTest {
         ObjectTemplate template = new ObjectTemplate(ObjectAttributes.DEFAULT, rule, null);
         UploadPart plain = part(1, 11, 5 * MIB);
         UploadPart part =
-                UploadPart.ofOneStream(1, plain.etag(), 5, Map.of("CRC32", "AAAAAA=="), plain.stream());
+                UploadPart.ofOneStream(
+                        1, plain.etag(), 5, Map.of("CRC32", "AAAAAA=="), plain.stream());
         ObjectState state =
                 given(
                         new UploadStarted(

@@ -59,8 +59,10 @@ class VersionDeciderTest {
     private static final BucketRulesApplied SUSPENDED =
             rules(2, BucketVersioning.SUSPENDED, false, null);
     private static final BucketRulesApplied LOCK = rules(3, BucketVersioning.ENABLED, true, null);
-    private static final Retention GOVERNED = Retention.withoutEventHold(LockMode.GOVERNANCE, 5_000);
-    private static final Retention COMPLIANT = Retention.withoutEventHold(LockMode.COMPLIANCE, 5_000);
+    private static final Retention GOVERNED =
+            Retention.withoutEventHold(LockMode.GOVERNANCE, 5_000);
+    private static final Retention COMPLIANT =
+            Retention.withoutEventHold(LockMode.COMPLIANCE, 5_000);
 
     private static BucketRulesApplied rules(
             long revision,
@@ -109,7 +111,8 @@ class VersionDeciderTest {
     }
 
     private static CommitObject commit(long number, WriteCondition condition) {
-        return CommitObject.withoutAnnotations(command(number), BUCKET, "k", version(number, 10), condition);
+        return CommitObject.withoutAnnotations(
+                command(number), BUCKET, "k", version(number, 10), condition);
     }
 
     private static DeleteObject delete(long number, @Nullable VersionName version) {
@@ -162,7 +165,8 @@ class VersionDeciderTest {
         ObjectState two = given(ENABLED, committed(1, 1, false), committed(2, 2, false));
         assertThat(requireNonNull(two.row()).id()).isEqualTo(id(2));
         assertThat(two.noncurrent().values())
-                .containsExactly(new ObjectRow(version(1, 10), command(1), null, 1, false, 0, null));
+                .containsExactly(
+                        new ObjectRow(version(1, 10), command(1), null, 1, false, 0, null));
     }
 
     @Test
@@ -322,7 +326,13 @@ class VersionDeciderTest {
         assertThat(when(governed, retain(null, true, 9)).events()).hasSize(1);
         assertThat(when(governed, retain(null, false, 5_000)).events()).hasSize(1);
         assertThat(
-                        when(governed, retain(Retention.withoutEventHold(LockMode.GOVERNANCE, 6_000), false, 9))
+                        when(
+                                        governed,
+                                        retain(
+                                                Retention.withoutEventHold(
+                                                        LockMode.GOVERNANCE, 6_000),
+                                                false,
+                                                9))
                                 .events())
                 .hasSize(1);
         ObjectState compliant =
