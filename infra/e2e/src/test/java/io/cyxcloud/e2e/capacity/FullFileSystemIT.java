@@ -74,7 +74,7 @@ final class FullFileSystemIT {
                         .isEqualTo(TestBucketClient.content("locked", SIZE));
                 Files.delete(filler);
                 nearlyFullBroker(cluster, filler, objects, keys);
-                completelyFullBroker(filler, objects, keys);
+                completelyFullBroker(cluster, filler, objects, keys);
                 exhaustedReserve(cluster, filler, objects, keys);
                 writesResume(cluster, filler, objects);
                 for (String key : keys) {
@@ -188,14 +188,30 @@ final class FullFileSystemIT {
     }
 
     private static void completelyFullBroker(
-            Path filler, TestBucketClient objects, List<String> keys) throws IOException {
+            SeparateRoles cluster, Path filler, TestBucketClient objects, List<String> keys)
+            throws IOException {
         fillCompletely(filler);
         String key = keys.removeFirst();
         eventually(
                 "reads on a completely full disk",
-                () -> assertThat(objects.get(key)).isEqualTo(TestBucketClient.content(key, SIZE)));
-        eventually("deletes on a completely full disk", () -> objects.delete(key));
+                () -> {
+                    restartIfHalted(cluster);
+                    assertThat(objects.get(key)).isEqualTo(TestBucketClient.content(key, SIZE));
+                });
+        eventually(
+                "deletes on a completely full disk",
+                () -> {
+                    restartIfHalted(cluster);
+                    objects.delete(key);
+                });
         assertFull(TestBucketClient.rejection(() -> objects.put("small", 10)), "metadata log");
+    }
+
+    /** Acts as the service manager. Kafka halts if a write precedes the release of the reserve. */
+    private static void restartIfHalted(SeparateRoles cluster) throws Exception {
+        if (!cluster.process("broker").isAlive()) {
+            cluster.start("broker");
+        }
     }
 
     /** Another program takes the released reserves too, until Kafka halts. */
