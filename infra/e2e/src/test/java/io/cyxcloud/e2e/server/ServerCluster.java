@@ -115,8 +115,8 @@ final class ServerCluster implements AutoCloseable {
     private int sampleSize = Integer.MAX_VALUE;
 
     /** Creates a cluster on plain directories, whose background work starts early. */
-    ServerCluster(Path directory) throws IOException {
-        this(directory, OPTIONS, false);
+    ServerCluster(Path directory, String... options) throws IOException {
+        this(directory, Stream.concat(OPTIONS.stream(), Stream.of(options)).toList(), false);
     }
 
     private ServerCluster(Path directory, List<String> settings, boolean onImages)

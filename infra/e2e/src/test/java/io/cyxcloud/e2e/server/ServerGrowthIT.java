@@ -13,9 +13,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("faults")
 @Tag("long")
 class ServerGrowthIT {
+    /** A write that a stop has interrupted counts as left to re-encode until its lease ends. */
+    private static final String SHORT_LEASE = "--set=ingest.lease=1m";
+
     @Test
     void growsFromOneDiskToFourMachinesAndShrinks(@TempDir Path directory) throws Exception {
-        try (ServerCluster cluster = new ServerCluster(directory)) {
+        try (ServerCluster cluster = new ServerCluster(directory, SHORT_LEASE)) {
             Machine first = cluster.found(1);
             assertThat(first.server().output()).containsIgnoringCase("no redundancy");
             cluster.startLoad();
@@ -49,7 +52,7 @@ class ServerGrowthIT {
 
     @Test
     void resumesWithOneOfTwoMachines(@TempDir Path directory) throws Exception {
-        try (ServerCluster cluster = new ServerCluster(directory)) {
+        try (ServerCluster cluster = new ServerCluster(directory, SHORT_LEASE)) {
             Machine first = cluster.found(1);
             cluster.startLoad();
             Machine second = cluster.join(1);
