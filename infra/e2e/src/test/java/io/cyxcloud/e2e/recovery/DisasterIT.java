@@ -127,6 +127,14 @@ class DisasterIT {
         assertThat(Commands.run(output, "salvage", only.root().toString(), "--to=" + to))
                 .isNotZero();
         assertThat(output.toString()).contains("streams could not be identified");
+        assertThat(
+                        Commands.output(
+                                1,
+                                "salvage",
+                                only.root().toString(),
+                                "--to=" + to + "2",
+                                "--bucket=typo"))
+                .contains("no object of typo");
     }
 
     private static void assertExportIsBounded(

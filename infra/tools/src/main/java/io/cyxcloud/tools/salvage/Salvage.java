@@ -18,6 +18,7 @@ import io.cyxcloud.ingest.keys.ClientKey;
 import io.cyxcloud.ingest.keys.KeyChoice;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.pack.PackedBodies;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.salvage.core.FoundCopies;
 import io.cyxcloud.tools.salvage.core.FoundObject;
 import io.cyxcloud.tools.salvage.core.FoundStream;
@@ -119,7 +120,18 @@ public final class Salvage implements AutoCloseable {
                     "found %,d objects in %,d streams, %,d pack entries and %,d bodies in the log"
                             .formatted(
                                     objects.size(), streams.size(), inPacks.size(), small.size()));
-            target.begin(new TreeSet<>(objects.stream().map(FoundObject::bucket).toList()));
+            var buckets = new TreeSet<>(objects.stream().map(FoundObject::bucket).toList());
+            List<String> missing =
+                    selection.buckets().stream()
+                            .filter(name -> !buckets.contains(name))
+                            .sorted()
+                            .toList();
+            if (!missing.isEmpty()) {
+                throw new OperatorException(
+                        "nothing was recovered, because no object of %s was found. Check --bucket, the disks and the key file"
+                                .formatted(String.join(", ", missing)));
+            }
+            target.begin(buckets);
             restore(objects, logged, target);
             return new SalvageReport(
                     scanner.streamCount(),

@@ -1,6 +1,7 @@
 package io.cyxcloud.tools.transfer;
 
 import io.cyxcloud.jobs.copy.ContentMatch;
+import io.cyxcloud.jobs.copy.FileCopier;
 import io.cyxcloud.jobs.copy.FileStamp;
 import io.cyxcloud.jobs.copy.ListedContent;
 import io.cyxcloud.jobs.copy.ParallelKeys;
@@ -10,15 +11,21 @@ import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.core.MirrorPlan;
 import io.cyxcloud.tools.transfer.core.TransferItem;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +48,9 @@ public final class Mirror {
     private final Instant start;
     private final MatchCache cache;
     private final Map<String, ContentMatch> matches = new ConcurrentHashMap<>();
+
+    /** The partial files of downloads that were killed. */
+    private List<TransferItem> abandoned = List.of();
 
     /**
      * Prepares a run. At least one location must be in a bucket.
@@ -82,6 +92,15 @@ public final class Mirror {
         // A prefix that has only its own marker counts as empty.
         wanted.values().removeIf(item -> item.name().isEmpty() && item.sizeBytes() == 0);
         present.keySet().removeIf(name -> name.isEmpty() || !Transfers.canHold(source, name));
+        if (target instanceof Local) {
+            abandoned =
+                    present.values().stream()
+                            .filter(item ->
+                                    FileCopier.isPartial(item.name())
+                                            && !wanted.containsKey(item.name()))
+                            .filter(item -> item.modifiedMs() < start.toEpochMilli())
+                            .toList();
+        }
         ParallelKeys.forEach(
                 wanted.values(),
                 Transfers.PARALLELISM,
@@ -148,7 +167,8 @@ public final class Mirror {
     }
 
     /**
-     * Copies items and reports each failure. If there is none, it deletes the surplus.
+     * Copies items and reports each failure. If there is none, it deletes the surplus. Only files
+     * that are in the way of a download are deleted first.
      *
      * @return whether every copy succeeded
      * @throws OperatorException if a file in the target does not have its content afterwards
@@ -156,14 +176,59 @@ public final class Mirror {
     public boolean apply(
             List<TransferItem> copies, List<TransferItem> surplus, TransferProgress progress)
             throws IOException {
+        List<TransferItem> remaining = surplus;
+        if (target instanceof Local) {
+            transfers.delete(target, abandoned);
+            remaining = makeWay(copies, surplus);
+        }
         Map<String, ContentMatch> copied = transfers.copy(source, target, copies, progress);
         matches.putAll(copied);
         if (copied.size() < copies.size()) {
             return false;
         }
-        transfers.delete(target, surplus);
+        transfers.delete(target, remaining);
         transfers.requireIntact(source, target, matches);
         return true;
+    }
+
+    /** Lets a file take the name of a directory, and the reverse. Returns the other surplus. */
+    private List<TransferItem> makeWay(List<TransferItem> copies, List<TransferItem> surplus)
+            throws IOException {
+        Set<String> files = copies.stream().map(TransferItem::name).collect(Collectors.toSet());
+        Set<String> directories =
+                files.stream().flatMap(Mirror::parents).collect(Collectors.toSet());
+        Predicate<TransferItem> isInTheWay =
+                item ->
+                        directories.contains(item.name())
+                                || parents(item.name()).anyMatch(files::contains);
+        transfers.delete(target, surplus.stream().filter(isInTheWay).toList());
+        for (TransferItem item : copies) {
+            try {
+                if (target.resolve(item.name()) instanceof Local(Path file)) {
+                    deleteEmptyDirectories(file);
+                }
+            } catch (IOException | OperatorException _) {
+                // The download reports what is still in its way, or wrong with its name.
+            }
+        }
+        return surplus.stream().filter(isInTheWay.negate()).toList();
+    }
+
+    private static Stream<String> parents(String name) {
+        return IntStream.range(0, name.length())
+                .filter(at -> name.charAt(at) == '/')
+                .mapToObj(at -> name.substring(0, at));
+    }
+
+    private static void deleteEmptyDirectories(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
+                for (Path child : children) {
+                    deleteEmptyDirectories(child);
+                }
+            }
+            Files.delete(path);
+        }
     }
 
     /**

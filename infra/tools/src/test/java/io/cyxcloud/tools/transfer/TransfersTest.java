@@ -30,6 +30,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -374,6 +375,34 @@ class TransfersTest {
         Files.createLink(tree.resolve("surplus"), Files.writeString(file, "1"));
 
         assertThat(mirror(BUCKET, new Local(tree))).isZero();
+    }
+
+    @Test
+    void aFileAndADirectorySwapNames() throws IOException {
+        objects.putAll(Map.of("x/deep/y", "1", "z", "2"));
+        assertThat(mirror(BUCKET, new Local(tree))).isEqualTo(2);
+        objects.clear();
+        objects.putAll(Map.of("x", "3", "z/q", "4"));
+
+        assertThat(mirror(BUCKET, new Local(tree))).isEqualTo(2);
+
+        assertThat(tree.resolve("x")).hasContent("3");
+        assertThat(tree.resolve("z/q")).hasContent("4");
+    }
+
+    @Test
+    void withoutDeletionOnlyThePartialFilesOfKilledDownloadsAreRemoved() throws IOException {
+        objects.put("x", "1");
+        Path kept =
+                Files.writeString(Files.createDirectory(tree.resolve("x")).resolve(".a.part"), "2");
+        Path partial = Files.writeString(tree.resolve("." + UUID.randomUUID() + ".part"), "3");
+        Mirror mirror =
+                new Mirror(transfers, BUCKET, new Local(tree), cache, Instant.now().plusSeconds(1));
+
+        assertThat(mirror.apply(mirror.plan().copies(), List.of(), progress)).isFalse();
+
+        assertThat(kept).hasContent("2");
+        assertThat(partial).doesNotExist();
     }
 
     @Test

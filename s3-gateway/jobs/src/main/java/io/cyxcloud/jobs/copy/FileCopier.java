@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 
 /**
  * Copies between local files and a bucket, in parallel parts and with checksums. Blocking and
@@ -32,6 +33,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public record FileCopier(RemoteBucket bucket, CopyContext context) {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final long WHOLE_BYTES_MAX = 2 * ContentPart.SPLIT_BYTES;
+    private static final Pattern PARTIAL =
+            Pattern.compile("(.*/)?\\.[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\\.part");
 
     /**
      * Uploads a file. Nothing is stored if it changes while it is read.
@@ -84,6 +87,11 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
                                     part.sizeBytes(),
                                     meter));
         }
+    }
+
+    /** Returns whether a relative path names the temporary file of a download. */
+    public static boolean isPartial(String path) {
+        return PARTIAL.matcher(path).matches();
     }
 
     /** Downloads a version. The file appears under its name when it is complete and synced. */
