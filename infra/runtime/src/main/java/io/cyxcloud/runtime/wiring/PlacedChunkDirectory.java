@@ -78,9 +78,10 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
         if (joined >= nodesMin) {
             return Optional.empty();
         }
-        String message = "only %d of %d disks have joined the cluster (cluster.disksMin)";
-        return Optional.of(
-                new Alert(AlertKind.TOO_FEW_DISKS, true, message.formatted(joined, nodesMin)));
+        String message =
+                "only %d of %d disks have joined the cluster (cluster.disksMin)"
+                        .formatted(joined, nodesMin);
+        return Optional.of(new Alert(AlertKind.TOO_FEW_DISKS, true, message));
     }
 
     @Override
