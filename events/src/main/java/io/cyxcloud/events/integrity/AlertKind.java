@@ -21,7 +21,5 @@ public enum AlertKind {
     /** A replica of the log is down or behind. */
     LOG_REPLICA_DOWN,
     /** The identity events are close to their size limit, or have reached it. */
-    IDENTITY_LOG_FULL,
-    /** Fewer disks have joined than a gateway's {@code cluster.disksMin}. */
-    TOO_FEW_DISKS
+    IDENTITY_LOG_FULL
 }

@@ -1,6 +1,5 @@
 package io.cyxcloud.events.node;
 
-import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.NodeId;
 import java.util.List;
@@ -109,24 +108,6 @@ public sealed interface MembershipCommand {
      */
     record ReportUnreachable(NodeId node, String reporter, long atMs)
             implements MembershipCommand {}
-
-    /**
-     * Reports why a gateway rejects all writes. Sent once a second while it does, and once without
-     * alerts afterwards. It decides nothing; {@code status} reads it.
-     *
-     * @param reporter unique name of the reporting process
-     */
-    record ReportRejectedWrites(String reporter, List<Alert> alerts, long atMs)
-            implements MembershipCommand {
-        public ReportRejectedWrites {
-            alerts = List.copyOf(alerts);
-        }
-
-        @Override
-        public NodeId node() {
-            return NodeId.ALL_NODES;
-        }
-    }
 
     /**
      * Reports the result of a chunk partition's scan over the shards of a draining node.

@@ -17,6 +17,7 @@ import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.node.MembershipCommand;
 import io.cyxcloud.events.node.NodeCommand;
 import io.cyxcloud.events.node.NodeEvent;
+import io.cyxcloud.events.node.RoleReport;
 import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectEvent;
@@ -122,6 +123,13 @@ public final class Topics {
                     "cyx.heartbeats",
                     "one heartbeat per disk per second",
                     Heartbeat.class,
+                    Partitioning.ONE,
+                    TopicRetention.DAYS);
+    public static final Topic<RoleReport> ROLE_REPORTS =
+            new Topic<>(
+                    "cyx.role-reports",
+                    "the readiness of gateways, workers and repair, every two seconds",
+                    RoleReport.class,
                     Partitioning.ONE,
                     TopicRetention.DAYS);
     public static final Topic<MembershipCommand> MEMBERSHIP_COMMANDS =
@@ -276,6 +284,7 @@ public final class Topics {
                     STREAM_EVENTS,
                     NODE_COMMANDS,
                     HEARTBEATS,
+                    ROLE_REPORTS,
                     MEMBERSHIP_COMMANDS,
                     NODE_EVENTS,
                     CLUSTER_MAP,
@@ -296,7 +305,8 @@ public final class Topics {
                     AUDIT);
 
     /** High-volume topics, which tools show only on request. */
-    public static final Set<Topic<?>> HIGH_VOLUME = Set.of(HEARTBEATS, ACCESS_LOG, CHECKPOINTS);
+    public static final Set<Topic<?>> HIGH_VOLUME =
+            Set.of(HEARTBEATS, ROLE_REPORTS, ACCESS_LOG, CHECKPOINTS);
 
     /**
      * Returns whether the brokers stamp the topic's records. Leases, the history window, usage and
@@ -346,7 +356,7 @@ public final class Topics {
      * can then lose records that were already read.
      */
     public static boolean isUnsynced(String topic) {
-        return HEARTBEATS.name().equals(topic);
+        return HEARTBEATS.name().equals(topic) || ROLE_REPORTS.name().equals(topic);
     }
 
     private Topics() {}

@@ -8,6 +8,7 @@ import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /** Chooses nodes for new chunks and locates existing ones. Thread-safe; calls may block. */
 public interface ChunkDirectory {
@@ -57,4 +58,16 @@ public interface ChunkDirectory {
 
     /** Returns the node's entry in the current cluster map. */
     Optional<NodeInfo> node(NodeId id);
+
+    /**
+     * Checks that a chunk of the class could be placed now.
+     *
+     * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_NODES} or {@code
+     *     STORAGE_FULL}
+     */
+    default void requireWritable(StorageClass requested) {
+        StorageClass storageClass = fit(requested);
+        choose(new ChunkId(new StreamId(UUID.randomUUID()), 0), storageClass)
+                .requireQuorum(storageClass);
+    }
 }

@@ -3,6 +3,8 @@ package io.cyxcloud.ingest.api;
 import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.SpreadLimits;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.ingest.error.IngestException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -45,5 +47,23 @@ public record ChunkTarget(
             }
         }
         return usable.size();
+    }
+
+    /**
+     * Checks that enough of the nodes can accept a shard of the class.
+     *
+     * @throws IngestException {@code TOO_FEW_NODES} or {@code STORAGE_FULL}
+     */
+    public void requireQuorum(StorageClass storageClass) {
+        int quorum = storageClass.scheme().writeQuorum();
+        if (usableCount() < quorum) {
+            if (usableCount() + fullCount() >= quorum) {
+                throw IngestException.nodesFull(fullCount());
+            }
+            throw new IngestException(
+                    IngestException.Kind.TOO_FEW_NODES,
+                    "%d of %d shards must be stored, only %d disks can accept one"
+                            .formatted(quorum, storageClass.scheme().totalShards(), usableCount()));
+        }
     }
 }

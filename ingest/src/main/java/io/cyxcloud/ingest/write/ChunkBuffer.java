@@ -76,7 +76,7 @@ public final class ChunkBuffer implements AutoCloseable {
         }
         ChunkId chunk = new ChunkId(stream, 0);
         ChunkTarget target = parts.directory().choose(chunk, storageClass);
-        PipelinedWriter.requireQuorum(target, storageClass);
+        target.requireQuorum(storageClass);
         long leaseEndMs =
                 parts.directory().leaseClockMs() + Math.min(parts.config().leaseMs(), leaseMsMax);
         RedundancyScheme scheme = storageClass.scheme();

@@ -82,7 +82,7 @@ public final class ChunkWriter {
         int leftBytes = dataShards * scheme.shardSizeBytes(lengthBytes);
         int stripeBytes = pack ? leftBytes : dataShards * StripeLayout.streamCellBytes(dataShards);
         ChunkTarget target = parts.directory().choose(chunk, storageClass);
-        PipelinedWriter.requireQuorum(target, storageClass);
+        target.requireQuorum(storageClass);
         byte[] buffer = new byte[Math.min(leftBytes, COPY_BYTES)];
         ChunkPush push = new ChunkPush(chunk, storageClass, target, lengthBytes, parts);
         try {

@@ -27,7 +27,6 @@ import io.cyxcloud.ingest.shards.ShardFailureReporter;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.shards.Workspace;
 import java.io.IOException;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +98,7 @@ public final class PipelinedWriter implements StreamWriter {
             throws IOException {
         StorageClass storageClass = parts.directory().fit(requested);
         ChunkTarget target = parts.directory().choose(new ChunkId(stream, 0), storageClass);
-        requireQuorum(target, storageClass);
+        target.requireQuorum(storageClass);
         long startMs = System.currentTimeMillis();
         long leaseEndMs = parts.directory().leaseClockMs() + parts.config().leaseMs();
         ChunkSizes planned = parts.config().chunks().sizes(lengthBytes);
@@ -126,9 +125,7 @@ public final class PipelinedWriter implements StreamWriter {
 
     @Override
     public void requireWritable(StorageClass requested) {
-        StorageClass storageClass = parts.directory().fit(requested);
-        ChunkId any = new ChunkId(new StreamId(UUID.randomUUID()), 0);
-        requireQuorum(parts.directory().choose(any, storageClass), storageClass);
+        parts.directory().requireWritable(requested);
     }
 
     private Bytes label(
@@ -150,21 +147,5 @@ public final class PipelinedWriter implements StreamWriter {
                         atMs,
                         0);
         return Bytes.copyOf(new LabelCipher(ring).encrypt(stream, label));
-    }
-
-    static void requireQuorum(ChunkTarget target, StorageClass storageClass) {
-        int quorum = storageClass.scheme().writeQuorum();
-        if (target.usableCount() < quorum) {
-            if (target.usableCount() + target.fullCount() >= quorum) {
-                throw IngestException.nodesFull(target.fullCount());
-            }
-            throw new IngestException(
-                    IngestException.Kind.TOO_FEW_NODES,
-                    "%d of %d shards must be stored, only %d disks can accept one"
-                            .formatted(
-                                    quorum,
-                                    storageClass.scheme().totalShards(),
-                                    target.usableCount()));
-        }
     }
 }

@@ -12,9 +12,9 @@ import io.cyxcloud.admin.status.core.NodeSpace;
 import io.cyxcloud.admin.status.core.NodeStatus;
 import io.cyxcloud.admin.status.core.NodesFold;
 import io.cyxcloud.admin.status.core.RedundancySummary;
-import io.cyxcloud.admin.status.core.RejectionsFold;
 import io.cyxcloud.admin.status.core.RepairInFlight;
 import io.cyxcloud.admin.status.core.RepairsFold;
+import io.cyxcloud.admin.status.core.RolesFold;
 import io.cyxcloud.admin.status.core.StoredTotals;
 import io.cyxcloud.backup.checkpoint.CheckpointClient;
 import io.cyxcloud.backup.purge.core.PendingErasures;
@@ -27,8 +27,7 @@ import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RecordRates;
 import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.MembershipCommand;
-import io.cyxcloud.events.node.MembershipCommand.ReportRejectedWrites;
+import io.cyxcloud.events.node.RoleReport;
 import io.cyxcloud.events.purge.PurgeEvent;
 import io.cyxcloud.events.purge.PurgeState;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
@@ -76,8 +75,8 @@ public final class ClusterStatusReader implements AutoCloseable {
     /** Ten heartbeats. A node that is silent for longer is shown with its cluster map data only. */
     private static final Duration HEARTBEAT_LOOKBACK = Duration.ofSeconds(10);
 
-    /** After a start, nodes normally confirm their shards within this time. */
-    private static final Duration CONFIRMATION_WAIT = Duration.ofSeconds(2);
+    /** After a start, nodes normally confirm their shards and roles report within this time. */
+    private static final Duration CONFIRMATION_WAIT = RoleReport.PERIOD.plusMillis(500);
 
     private static final Duration CONFIRMATION_POLL = Duration.ofMillis(100);
 
@@ -97,9 +96,16 @@ public final class ClusterStatusReader implements AutoCloseable {
             long rebuilt,
             long failed,
             IntegrityState integrity,
-            PurgeState purges) {
+            PurgeState purges,
+            HealthVerdict roles) {
         static final Folded NONE =
-                new Folded(List.of(), 0, 0, IntegrityState.INITIAL, PurgeState.INITIAL);
+                new Folded(
+                        List.of(),
+                        0,
+                        0,
+                        IntegrityState.INITIAL,
+                        PurgeState.INITIAL,
+                        HealthVerdict.HEALTHY);
     }
 
     private record Count(List<ChunkCount> chunks, long atMs, long epoch) {}
@@ -111,7 +117,6 @@ public final class ClusterStatusReader implements AutoCloseable {
     private final Supplier<List<String>> findings;
     private final CloseableStack sources = new CloseableStack();
     private final NodesFold nodes = new NodesFold();
-    private final RejectionsFold rejections = new RejectionsFold();
     private final StatusSource<ClusterMap> map;
     private final StatusSource<Folded> feed;
     private final StatusSource<List<Alert>> quarantine;
@@ -243,6 +248,9 @@ public final class ClusterStatusReader implements AutoCloseable {
         LogRates perSecond = await(ratesRead, endNs).orElse(new LogRates(0, 0));
         await(disksRead, endNs).or(brokerDisks::last).ifPresent(alerts::addAll);
         awaitConfirmations(startNs + Math.min(timeout.toNanos(), CONFIRMATION_WAIT.toNanos()));
+        // Without the log, the last reports would only mislead.
+        HealthVerdict roles =
+                feedRead.state() == Future.State.SUCCESS ? roles() : HealthVerdict.HEALTHY;
 
         long nowMs = System.currentTimeMillis();
         long countAgeMs = count.map(one -> Math.max(0, nowMs - one.atMs())).orElse(0L);
@@ -252,7 +260,6 @@ public final class ClusterStatusReader implements AutoCloseable {
         alerts.addAll(log.alerts(nowMs));
         logReplicas.flatMap(LogRedundancy::alert).ifPresent(alerts::add);
         pending.flatMap(PendingErasures::alert).ifPresent(alerts::add);
-        alerts.addAll(rejections.alertsBeyond(alerts, nowMs));
         return new ClusterStatus(
                 nowMs,
                 nodes.map(),
@@ -267,7 +274,8 @@ public final class ClusterStatusReader implements AutoCloseable {
                 log,
                 logReplicas.orElse(null),
                 alerts.stream().distinct().toList(),
-                HealthVerdict.of(unknown, findings.get()));
+                HealthVerdict.of(unknown, findings.get()),
+                roles);
     }
 
     @Override
@@ -276,11 +284,16 @@ public final class ClusterStatusReader implements AutoCloseable {
     }
 
     private void awaitConfirmations(long endNs) throws InterruptedException {
-        while (nodes.nodes().stream().anyMatch(NodeStatus::isUnchecked)
+        while ((nodes.nodes().stream().anyMatch(NodeStatus::isUnchecked)
+                        || !roles().equals(HealthVerdict.HEALTHY))
                 && endNs - System.nanoTime() > CONFIRMATION_POLL.toNanos()) {
             Thread.sleep(CONFIRMATION_POLL);
             var _ = await(feed.start(), endNs);
         }
+    }
+
+    private HealthVerdict roles() {
+        return feed.last().orElse(Folded.NONE).roles();
     }
 
     private static String cause(Future<?> read) {
@@ -329,8 +342,8 @@ public final class ClusterStatusReader implements AutoCloseable {
                                 0L,
                                 Topics.HEARTBEATS,
                                 heartbeatsMs,
-                                Topics.MEMBERSHIP_COMMANDS,
-                                heartbeatsMs,
+                                Topics.ROLE_REPORTS,
+                                Math.max(startedMs, nowMs - RolesFold.REPORT_AGE_MS_MAX),
                                 Topics.REPAIR_COMMANDS,
                                 nowMs - REPAIR_LOOKBACK.toMillis(),
                                 Topics.REPAIR_EVENTS,
@@ -342,11 +355,13 @@ public final class ClusterStatusReader implements AutoCloseable {
     /** The state of one connection of the feed. */
     private final class Folds {
         private final RepairsFold repairs = new RepairsFold();
+        private final RolesFold roles = new RolesFold();
         private IntegrityState integrity = IntegrityState.INITIAL;
         private PurgeState purges = PurgeState.INITIAL;
 
         Folded read(EventFeed events) throws ExecutionException, InterruptedException {
             var _ = map.start().get(); // heartbeats count only for the nodes in the map
+            long startMs = System.currentTimeMillis();
             events.drain(this::accept);
             long nowMs = System.currentTimeMillis();
             return new Folded(
@@ -354,14 +369,15 @@ public final class ClusterStatusReader implements AutoCloseable {
                     repairs.rebuiltInMinute(nowMs),
                     repairs.failedInMinute(nowMs),
                     integrity,
-                    purges);
+                    purges,
+                    roles.caughtUp(startMs));
         }
 
         private void accept(EventFeed.Entry entry) {
             switch (entry.value()) {
                 case Heartbeat heartbeat -> nodes.apply(heartbeat, entry.timestampMs());
-                case ReportRejectedWrites report -> rejections.apply(report, entry.timestampMs());
-                case MembershipCommand _ -> {}
+                case RoleReport report ->
+                        roles.apply(report, entry.timestampMs(), System.currentTimeMillis());
                 case RepairScheduled command -> repairs.apply(command);
                 case IntegrityEvent event -> integrity = integrity.apply(event);
                 case PurgeEvent event -> purges = purges.apply(entry.position().offset(), event);

@@ -46,7 +46,8 @@ class StatusReportTest {
                         CheckpointStatus.NONE,
                         null,
                         List.of(),
-                        HealthVerdict.of(List.of(), List.of()));
+                        HealthVerdict.of(List.of(), List.of()),
+                        HealthVerdict.HEALTHY);
         assertThat(StatusReport.text(status)).contains("and 3 more that are not healthy");
     }
 }

@@ -44,7 +44,7 @@ public final class EventsCommand implements Callable<Integer> {
             paramLabel = "T",
             description =
                     "Topic to read, such as object-events. May be repeated. Default: all except"
-                            + " heartbeats and access-log.")
+                            + " heartbeats, role-reports, checkpoints and access-log.")
     private List<String> topics = new ArrayList<>();
 
     @Option(

@@ -159,7 +159,8 @@ final class FullFileSystemIT {
 
     private static void nearlyFullBroker(
             SeparateRoles cluster, Path filler, TestBucketClient objects, List<String> keys)
-            throws IOException {
+            throws Exception {
+        cluster.start("worker");
         eventually(
                 "healthy, with the reserve restored",
                 () -> {
@@ -170,6 +171,7 @@ final class FullFileSystemIT {
                             .exists();
                     assertThat(run(cluster, "status")).contains("HEALTHY");
                 });
+        cluster.stop("worker");
         leaveFree(filler, 90);
         assertThat(run(cluster, "status")).contains("DEGRADED", "will be rejected");
         objects.put("small", 10);

@@ -47,6 +47,7 @@ class SeparateRolesIT {
                                 RegionScenario.SETTING);
                 RegionScenario region = new RegionScenario(cluster);
                 TestBucketClient objects = new TestBucketClient(cluster, BUCKET)) {
+            awaitStatus(cluster, 1, "no worker role is running");
             cluster.start("worker");
             objects.createBucket();
             objects.put("audited", 1 << 20);
@@ -54,7 +55,7 @@ class SeparateRolesIT {
             CLASSES.forEach(name -> objects.put(name, NINE_CHUNKS, name));
             region.store(BUCKET, "COMPACT");
 
-            assertStatusKnowsTheSettingsOfGateways(cluster);
+            assertStatusKnowsTheGateways(cluster);
             assertReadableWithoutDatacenter(cluster, objects);
             assertDrainedNodeIsUnused(cluster, objects);
             region.assertShardsStayInRegion(new ChunkEventLog(cluster));
@@ -66,19 +67,24 @@ class SeparateRolesIT {
     }
 
     /** The operator's configuration has neither limit. */
-    private static void assertStatusKnowsTheSettingsOfGateways(SeparateRoles cluster)
-            throws Exception {
+    private static void assertStatusKnowsTheGateways(SeparateRoles cluster) throws Exception {
         cluster.stop("gateway");
-        cluster.start("gateway", "cluster.disksMin=15", "kafka.diskFreeMin=1000000GiB");
+        awaitStatus(cluster, 2, "no gateway role is running");
+        cluster.start("gateway", "cluster.disksMin=15");
+        awaitStatus(cluster, 2, "not ready: cannot store objects: only 14 of 15 disks");
+        cluster.stop("gateway");
+        cluster.start("gateway", "kafka.diskFreeMin=1000000GiB");
+        awaitStatus(cluster, 2, "new objects are being rejected");
+        cluster.stop("gateway");
+        cluster.start("gateway");
+    }
+
+    private static void awaitStatus(SeparateRoles cluster, int exitCode, String reason) {
         Awaitility.await()
                 .atMost(TestServer.WAIT_MAX)
                 .untilAsserted(() ->
-                        assertThat(Commands.output(2, "status", cluster.option()))
-                                .contains(
-                                        "rejects writes: only 14 of 15 disks",
-                                        "new objects are being rejected"));
-        cluster.stop("gateway");
-        cluster.start("gateway");
+                        assertThat(Commands.output(exitCode, "status", cluster.option()))
+                                .contains(reason));
     }
 
     private static void assertReadableWithoutDatacenter(

@@ -31,9 +31,9 @@ import org.apache.kafka.storage.log.metrics.BrokerTopicStats;
  *   <li>The journal has only appends to the active segment, so a replay is always harmless.
  * </ul>
  *
- * <p>The first two do not apply to heartbeats, which become durable with the next sync of any log.
- * A replica thus never keeps a decision or a consumer's offset without the heartbeats that it had
- * before.
+ * <p>The first two do not apply to heartbeats and role reports, which become durable with the next
+ * sync of any log. A replica thus never keeps a decision or a consumer's offset without the
+ * heartbeats that it had before.
  *
  * <p>Thread-safe.
  */

@@ -82,7 +82,7 @@ public final class LogPermissions {
                             .write(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS)
                             .write(Topics.IDENTITY_COMMANDS, Topics.MEMBERSHIP_COMMANDS)
                             .write(Topics.PLACEMENTS, Topics.SHARD_EVENTS, Topics.ACCESS_LOG)
-                            .write(Topics.AUDIT)
+                            .write(Topics.AUDIT, Topics.ROLE_REPORTS)
                             .add(GROUP, Scope.EXACT, "cyx-bucket-logs", READ)
                             // DESCRIBE reads the brokers' free disk space.
                             .any(CLUSTER, IDEMPOTENT_WRITE, DESCRIBE);
@@ -91,6 +91,7 @@ public final class LogPermissions {
                     client().read(Topics.CLUSTER_MAP, Topics.LOG_INTEGRITY, Topics.IDENTITY_EVENTS)
                             .write(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS)
                             .write(Topics.IDENTITY_COMMANDS, Topics.PLACEMENTS, Topics.SHARD_EVENTS)
+                            .write(Topics.ROLE_REPORTS)
                             .any(CLUSTER, IDEMPOTENT_WRITE, DESCRIBE);
             case REPAIR ->
                     client().read(Topics.CLUSTER_MAP, Topics.HEARTBEATS)
@@ -98,7 +99,7 @@ public final class LogPermissions {
                             .read(Topics.REPAIR_COMMANDS, Topics.REPAIR_EVENTS)
                             .write(Topics.REPAIR_COMMANDS, Topics.REPAIR_EVENTS)
                             .write(Topics.PLACEMENTS, Topics.SHARD_EVENTS)
-                            .write(Topics.MEMBERSHIP_COMMANDS)
+                            .write(Topics.MEMBERSHIP_COMMANDS, Topics.ROLE_REPORTS)
                             .add(TOPIC, Scope.PREFIX, "cyx-repair-", ALL)
                             .add(GROUP, Scope.PREFIX, "cyx-repair", READ)
                             .add(GROUP, Scope.EXACT, "cyx-rebalance", READ)

@@ -42,7 +42,7 @@ public final class TopicDefinition {
     /** About ten million requests. It applies only if the archive has fallen that far behind. */
     private static final long ACCESS_LOG_PARTITION_BYTES = 2L << 30;
 
-    /** The bound of topics that receive a few small records per incident or request. */
+    /** The bound of role reports, and of topics with a few small records per incident. */
     private static final long SMALL_TOPIC_BYTES = 16L << 20;
 
     private static final int SEGMENTS_PER_BOUND = 8;
@@ -68,7 +68,8 @@ public final class TopicDefinition {
 
     /** Returns whether a topic's records are soon repeated or obsolete, given its full name. */
     public static boolean isTransient(String name) {
-        return TRANSIENT.stream().anyMatch(topic -> topic.name().equals(name));
+        return Topics.isUnsynced(name)
+                || TRANSIENT.stream().anyMatch(topic -> topic.name().equals(name));
     }
 
     /** Returns whether Kafka deletes the topic's oldest records when it exceeds a size. */

@@ -1,8 +1,6 @@
 package io.cyxcloud.runtime.wiring;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
-import io.cyxcloud.events.integrity.Alert;
-import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
@@ -65,23 +63,14 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
      *     joined
      */
     public static StorageClass fit(ClusterView cluster, StorageClass requested, int nodesMin) {
-        Optional<Alert> tooFew = tooFewDisks(cluster, nodesMin);
-        if (tooFew.isPresent()) {
-            throw new IngestException(IngestException.Kind.TOO_FEW_NODES, tooFew.get().message());
+        int joined = cluster.map().nodes().size();
+        if (joined < nodesMin) {
+            throw new IngestException(
+                    IngestException.Kind.TOO_FEW_NODES,
+                    "only %d of %d disks have joined the cluster (cluster.disksMin)"
+                            .formatted(joined, nodesMin));
         }
         return cluster.fit(requested);
-    }
-
-    /** Returns an alert if fewer than {@code nodesMin} nodes have ever joined. */
-    public static Optional<Alert> tooFewDisks(ClusterView cluster, int nodesMin) {
-        int joined = cluster.map().nodes().size();
-        if (joined >= nodesMin) {
-            return Optional.empty();
-        }
-        String message =
-                "only %d of %d disks have joined the cluster (cluster.disksMin)"
-                        .formatted(joined, nodesMin);
-        return Optional.of(new Alert(AlertKind.TOO_FEW_DISKS, true, message));
     }
 
     @Override

@@ -34,6 +34,7 @@ import io.cyxcloud.runtime.metrics.ProcessMonitor;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.runtime.process.StartupWatch;
 import io.cyxcloud.server.roles.RoleKind;
+import io.cyxcloud.server.roles.RoleReporter;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -197,6 +198,7 @@ public final class Machine implements AutoCloseable {
                                 probes,
                                 replicas,
                                 onFailure));
+        var _ = logUsers.add(RoleReporter.start(self().name(), RoleReporter.ROLES, connected));
         statusReader = ClusterStatusReader.of(connected, shared, this::findings);
         roles = started;
         files.roster().listen(_ -> started.update());

@@ -6,13 +6,14 @@ import io.cyxcloud.events.log.AuditLog;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.DataPath;
+import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.api.IngestConfig;
-import io.cyxcloud.ingest.api.StreamWriter;
 import io.cyxcloud.ingest.core.ChunkSizing;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.ingest.shards.DataPathLog;
+import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.warmup.KernelWarmup;
 import io.cyxcloud.jobs.engine.JobSecrets;
 import io.cyxcloud.jobs.migration.ReadThroughSources;
@@ -66,7 +67,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,7 +84,7 @@ final class GatewayRole {
     /** Longer than a failover of the log. */
     private static final Duration LOG_STALL_MAX = Duration.ofSeconds(10);
 
-    private record Listening(S3Gateway gateway, DataPath path, BrokerDiskGate gate) {}
+    private record Listening(S3Gateway gateway, BrokerDiskGate gate) {}
 
     private GatewayRole() {}
 
@@ -116,12 +116,14 @@ final class GatewayRole {
                 awaitKernels();
             }
             Metadata metadata = context.metadata(config);
+            // A check must not pass the gate, which polls the brokers less often without writes.
+            ChunkDirectory directory = directory(config, context, () -> {});
             parts.add(
                     context.healthChecks()
                             .register(
                                     RoleKind.GATEWAY.command(),
                                     () ->
-                                            writeProblem(started.path().writer())
+                                            writeProblem(directory)
                                                     .or(() -> logProblem(context, started.gate()))
                                                     .or(() -> readinessProblem(metadata))));
             return parts;
@@ -165,20 +167,13 @@ final class GatewayRole {
             parts.add(NetSection.connectAhead(nodes, context));
         }
         BrokerDiskGate gate = parts.add(new BrokerDiskGate(config.kafka()));
-        parts.add(
-                RejectionReporter.start(
-                        context.backgroundLog(), () -> rejections(config, context, gate)));
         DataPath path =
-                new DataPath(
-                        ingest(config.ingest()),
-                        new PlacedChunkDirectory(
-                                context.cluster(),
-                                metadata,
-                                config.cluster().disksMin(),
-                                gate::admit),
+                dataPath(
+                        config,
+                        context,
                         parts.add(UnreachableNodeReporter.wrap(nodes, context, RoleKind.GATEWAY)),
                         keys,
-                        DataPathLog.of(context.foregroundLog()),
+                        gate,
                         "gateway-" + gateway.port());
         SecretCipher secrets = new SecretCipher(keys);
         UserCredentials credentials = new UserCredentials(gateway.root(), secrets);
@@ -226,7 +221,33 @@ final class GatewayRole {
         port.set(listening.port());
         GatewayMeters.watch(parts.add(context.meters()), listening);
         GatewayMeters.watch(parts.add(context.meters()), path);
-        return new Listening(listening, path, gate);
+        return new Listening(listening, gate);
+    }
+
+    /** Returns a data path that writes under the cluster's limits on disks and on the log. */
+    static DataPath dataPath(
+            CyxConfig config,
+            ProcessContext context,
+            ShardTransport transport,
+            KeyRing keys,
+            BrokerDiskGate gate,
+            String name) {
+        return new DataPath(
+                ingest(config.ingest()),
+                directory(config, context, gate::admit),
+                transport,
+                keys,
+                DataPathLog.of(context.foregroundLog()),
+                name);
+    }
+
+    private static ChunkDirectory directory(
+            CyxConfig config, ProcessContext context, Runnable admission) {
+        return new PlacedChunkDirectory(
+                context.cluster(),
+                context.metadata(config),
+                config.cluster().disksMin(),
+                admission);
     }
 
     private static Probes probes(CyxConfig config, HealthChecks health, Metadata metadata) {
@@ -300,18 +321,10 @@ final class GatewayRole {
         };
     }
 
-    /** Returns the reasons for rejecting all writes that depend on this gateway's settings. */
-    private static List<Alert> rejections(
-            CyxConfig config, ProcessContext context, BrokerDiskGate gate) {
-        Optional<Alert> tooFew =
-                PlacedChunkDirectory.tooFewDisks(context.cluster(), config.cluster().disksMin());
-        return Stream.concat(tooFew.stream(), gate.alert().stream()).toList();
-    }
-
     /** Returns why the data of a default PUT could not be stored now. */
-    private static Optional<String> writeProblem(StreamWriter writer) {
+    private static Optional<String> writeProblem(ChunkDirectory directory) {
         try {
-            writer.requireWritable(StorageClass.STANDARD);
+            directory.requireWritable(StorageClass.STANDARD);
             return Optional.empty();
         } catch (IngestException e) {
             return Optional.of("cannot store objects: " + e.getMessage());
@@ -324,7 +337,7 @@ final class GatewayRole {
      */
     private static Optional<String> logProblem(ProcessContext context, BrokerDiskGate gate) {
         if (gate.isFull()) {
-            return Optional.of("a disk of the log is full");
+            return gate.alert().map(Alert::message);
         }
         return context.logStall().compareTo(LOG_STALL_MAX) > 0
                 ? Optional.of("the log does not accept writes")
@@ -332,7 +345,7 @@ final class GatewayRole {
     }
 
     /** Checks the metadata service, without which almost every request fails with 503. */
-    private static Optional<String> readinessProblem(Metadata metadata) {
+    static Optional<String> readinessProblem(Metadata metadata) {
         try {
             var _ = metadata.bucket(PROBE_BUCKET);
             return Optional.empty();

@@ -9,6 +9,7 @@ import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.runtime.metrics.ProcessMonitor;
 import io.cyxcloud.runtime.process.StartupWatch;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -50,7 +51,11 @@ public enum RoleKind {
 
     /** Returns the role's name in reports: the command, then this process as pid@host. */
     String processName() {
-        return command() + " " + ManagementFactory.getRuntimeMXBean().getName();
+        return command() + " " + processId();
+    }
+
+    private static String processId() {
+        return ManagementFactory.getRuntimeMXBean().getName();
     }
 
     /**
@@ -87,6 +92,7 @@ public enum RoleKind {
                                     monitor,
                                     startup));
             parts.add(start(config, context));
+            parts.add(RoleReporter.start(processId(), List.of(this), context));
             return parts;
         } catch (Exception e) {
             parts.close();

@@ -38,7 +38,6 @@ import java.time.InstantSource;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Starts a worker, which runs jobs and releases the data of deleted snapshots. */
@@ -69,9 +68,11 @@ final class WorkerRole {
             JobMeters meters = new JobMeters(parts.add(context.meters()), new JobStore(metadata));
             String name = PeerTls.self(TlsSection.files(config.tls())).name();
             WorkerStorage storage = parts.add(new WorkerStorage(config, context));
+            PackerConfig packing = packer(config);
+            BackgroundPacker packer = new BackgroundPacker(packing, storage::path);
             Map<JobKind, JobType> types = new EnumMap<>(JobKind.class);
             for (JobKind kind : JobKind.values()) {
-                types.put(kind, type(kind, cluster, storage, meters));
+                types.put(kind, type(kind, cluster, storage, packer, packing, meters));
             }
             JobEngine engine =
                     parts.add(
@@ -83,7 +84,11 @@ final class WorkerRole {
             parts.add(new PollLoop("jobs", engine::poll));
             parts.add(new PollLoop("job metrics", meters::refresh));
             parts.add(new PollLoop("clones", () -> sweep(new Clones(metadata), meters)));
-            parts.add(context.healthChecks().register(RoleKind.WORKER.command(), Optional::empty));
+            parts.add(
+                    context.healthChecks()
+                            .register(
+                                    RoleKind.WORKER.command(),
+                                    () -> GatewayRole.readinessProblem(metadata)));
             return parts;
         } catch (IOException | InterruptedException | RuntimeException e) {
             parts.close();
@@ -92,12 +97,15 @@ final class WorkerRole {
     }
 
     private static JobType type(
-            JobKind kind, AdminCluster cluster, WorkerStorage storage, JobMeters meters)
+            JobKind kind,
+            AdminCluster cluster,
+            WorkerStorage storage,
+            BackgroundPacker packer,
+            PackerConfig packing,
+            JobMeters meters)
             throws IOException, InterruptedException {
         Metadata metadata = cluster.metadata();
         InstantSource clock = InstantSource.system();
-        PackerConfig packing = packer(cluster.config());
-        BackgroundPacker packer = new BackgroundPacker(packing, storage::path);
         Supplier<RawS3Client> gateway = () -> OwnGateway.open(cluster.config());
         return switch (kind) {
             case MIGRATION ->

@@ -1,9 +1,7 @@
 package io.cyxcloud.server.roles;
 
 import io.cyxcloud.ingest.DataPath;
-import io.cyxcloud.ingest.api.IngestConfig;
 import io.cyxcloud.ingest.keys.SecretCipher;
-import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.jobs.engine.JobSecrets;
 import io.cyxcloud.jobs.migration.ReadThroughSources;
@@ -14,7 +12,6 @@ import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.pki.RootCredentials;
-import io.cyxcloud.runtime.wiring.PlacedChunkDirectory;
 import io.cyxcloud.s3.acl.core.Ownership;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.auth.core.Credentials;
@@ -35,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 final class WorkerStorage implements AutoCloseable {
     private final CyxConfig config;
     private final ProcessContext context;
-    private final IngestConfig ingest;
     private final Credentials credentials;
     private final CloseableStack opened = new CloseableStack();
     private final ShardClient nodes;
@@ -45,7 +41,7 @@ final class WorkerStorage implements AutoCloseable {
     WorkerStorage(CyxConfig config, ProcessContext context) throws IOException {
         this.config = config;
         this.context = context;
-        this.ingest = GatewayRole.ingest(config.ingest());
+        var _ = GatewayRole.ingest(config.ingest()); // rejects invalid settings now
         RootCredentials root = RootCredentials.read(config.gateway().credentials());
         this.credentials =
                 new UserCredentials(
@@ -66,16 +62,12 @@ final class WorkerStorage implements AutoCloseable {
         if (path == null) {
             BrokerDiskGate gate = opened.add(new BrokerDiskGate(config.kafka()));
             path =
-                    new DataPath(
-                            ingest,
-                            new PlacedChunkDirectory(
-                                    context.cluster(),
-                                    context.metadata(config),
-                                    config.cluster().disksMin(),
-                                    gate::admit),
+                    GatewayRole.dataPath(
+                            config,
+                            context,
                             ShardTransport.of(nodes),
                             context.keys(config),
-                            DataPathLog.of(context.foregroundLog()),
+                            gate,
                             RoleKind.WORKER.command());
         }
         return path;

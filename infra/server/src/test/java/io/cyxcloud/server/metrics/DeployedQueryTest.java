@@ -174,6 +174,7 @@ class DeployedQueryTest {
                 CheckpointStatus.NONE,
                 null,
                 List.of(),
-                HealthVerdict.of(List.of(), List.of()));
+                HealthVerdict.of(List.of(), List.of()),
+                HealthVerdict.HEALTHY);
     }
 }

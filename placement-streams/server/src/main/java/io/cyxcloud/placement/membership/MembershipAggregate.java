@@ -8,7 +8,6 @@ import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.node.MembershipCommand;
 import io.cyxcloud.events.node.MembershipCommand.AdminCommand;
 import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
-import io.cyxcloud.events.node.MembershipCommand.ReportRejectedWrites;
 import io.cyxcloud.events.node.MembershipCommand.ReportUnreachable;
 import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.node.NodeEvent.AdminCommandDecided;
@@ -111,7 +110,6 @@ public final class MembershipAggregate implements Aggregate<Void> {
         switch (command) {
             case ReportDrainProgress report -> membership.onReport(report, nowMs);
             case ReportUnreachable report -> membership.onReport(report, nowMs);
-            case ReportRejectedWrites _ -> {}
             case AdminCommand adminCommand -> {
                 return decideAdminCommand(adminCommand, nowMs);
             }

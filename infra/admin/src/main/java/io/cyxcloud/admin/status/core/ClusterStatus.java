@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param alerts active conditions that need an operator
  * @param findings unavailable if the log or metadata could not be read, and degraded if the
  *     reader's machine knows of a fault
+ * @param roles whether a gateway, a worker and repair are ready
  */
 public record ClusterStatus(
         long atMs,
@@ -42,7 +43,8 @@ public record ClusterStatus(
         CheckpointStatus log,
         @Nullable LogRedundancy logReplicas,
         List<Alert> alerts,
-        HealthVerdict findings) {
+        HealthVerdict findings,
+        HealthVerdict roles) {
     public ClusterStatus {
         nodes = List.copyOf(nodes);
         repairs = List.copyOf(repairs);
@@ -65,7 +67,8 @@ public record ClusterStatus(
                 CheckpointStatus.NONE,
                 null,
                 List.of(),
-                findings);
+                findings,
+                HealthVerdict.HEALTHY);
     }
 
     /** Returns whether some values are the last known ones, rather than current. */
@@ -84,7 +87,8 @@ public record ClusterStatus(
                         : List.of();
         return findings.and(HealthVerdict.of(map, nodes, redundancy))
                 .and(HealthVerdict.of(List.of(), unknown))
-                .with(alerts);
+                .with(alerts)
+                .and(roles);
     }
 
     /** Returns the bytes used on the nodes whose space is known. */

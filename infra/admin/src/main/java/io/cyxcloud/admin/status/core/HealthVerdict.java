@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param reasons human-readable reasons, most severe first; empty when healthy
  */
 public record HealthVerdict(State state, List<String> reasons) {
+    public static final HealthVerdict HEALTHY = new HealthVerdict(State.HEALTHY, List.of());
+
     /**
      * A node that is fuller than this needs attention, because the other nodes are filling up too.
      */

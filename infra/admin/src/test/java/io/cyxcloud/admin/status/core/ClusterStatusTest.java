@@ -210,6 +210,7 @@ class ClusterStatusTest {
                 CheckpointStatus.NONE,
                 log,
                 List.of(),
-                HealthVerdict.of(List.of(), findings));
+                HealthVerdict.of(List.of(), findings),
+                HealthVerdict.HEALTHY);
     }
 }

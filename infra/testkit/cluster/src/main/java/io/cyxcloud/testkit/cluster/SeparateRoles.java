@@ -7,6 +7,7 @@ import io.cyxcloud.events.codec.SchemaBundle;
 import io.cyxcloud.events.log.LoggedSchemas;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.runtime.pki.CertificateAuthority;
@@ -15,6 +16,7 @@ import io.cyxcloud.runtime.pki.SecretsDirectory;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.server.roles.LogGuard;
 import io.cyxcloud.server.roles.RoleKind;
+import io.cyxcloud.server.roles.RoleReporter;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -147,8 +149,10 @@ public final class SeparateRoles extends TestCluster {
         if (layout.processes() || role.kind() == RoleKind.BROKER) {
             var _ = startProcess(name, settings);
         } else {
-            running.put(
-                    name, role.kind().start(role.with(settings).load(), requireNonNull(context)));
+            CloseableStack parts = new CloseableStack();
+            parts.add(role.kind().start(role.with(settings).load(), requireNonNull(context)));
+            parts.add(RoleReporter.start(name, List.of(role.kind()), context));
+            running.put(name, parts);
         }
     }
 
