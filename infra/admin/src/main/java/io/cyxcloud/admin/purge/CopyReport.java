@@ -24,11 +24,6 @@ import org.jspecify.annotations.Nullable;
  * @param relatives the buckets that may have the object because of a fork or a replication
  */
 public record CopyReport(List<Copy> copies, List<String> relatives) {
-    /** Creates a report without relatives. */
-    public CopyReport(List<Copy> copies) {
-        this(copies, List.of());
-    }
-
     private static final int LINES_MAX = 20;
 
     /**
@@ -60,13 +55,15 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
                                                 ? null
                                                 : Instant.ofEpochMilli(one.untilMs()).toString()))
                         .sorted(Comparator.comparing(Copy::purged).thenComparing(Copy::copy))
-                        .toList());
+                        .toList(),
+                List.of());
     }
 
     /** Returns the copies of one erased key. */
     public CopyReport ofErased(String bucket, String key) {
         return new CopyReport(
-                copies.stream().filter(one -> one.purged().equals(bucket + "/" + key)).toList());
+                copies.stream().filter(one -> one.purged().equals(bucket + "/" + key)).toList(),
+                List.of());
     }
 
     /** Returns this report without the names of copies in other buckets. */
