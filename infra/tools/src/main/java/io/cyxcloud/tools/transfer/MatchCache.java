@@ -1,7 +1,6 @@
 package io.cyxcloud.tools.transfer;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.file.DurableFiles;
@@ -12,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -27,7 +25,7 @@ final class MatchCache {
     /** Removes the files of mirrors that no longer run, and spares a monthly one. */
     private static final Duration UNUSED_MAX = Duration.ofDays(90);
 
-    private static final int DIGEST_BYTES = 16;
+    private static final int DIGEST_DIGITS = 32;
 
     private final Path directory;
     private final Path file;
@@ -74,8 +72,6 @@ final class MatchCache {
     }
 
     private static String digest(String text) {
-        return HexFormat.of()
-                .formatHex(
-                        MessageDigests.of("SHA-256").digest(text.getBytes(UTF_8)), 0, DIGEST_BYTES);
+        return MessageDigests.sha256Hex(text).substring(0, DIGEST_DIGITS);
     }
 }

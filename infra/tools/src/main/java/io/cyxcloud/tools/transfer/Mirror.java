@@ -25,7 +25,6 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -196,11 +195,13 @@ public final class Mirror {
             throws IOException {
         Set<String> files = copies.stream().map(TransferItem::name).collect(Collectors.toSet());
         Set<String> directories =
-                files.stream().flatMap(Mirror::parents).collect(Collectors.toSet());
+                copies.stream()
+                        .flatMap(item -> item.parents().stream())
+                        .collect(Collectors.toSet());
         Predicate<TransferItem> isInTheWay =
                 item ->
                         directories.contains(item.name())
-                                || parents(item.name()).anyMatch(files::contains);
+                                || item.parents().stream().anyMatch(files::contains);
         transfers.delete(target, surplus.stream().filter(isInTheWay).toList());
         for (TransferItem item : copies) {
             try {
@@ -212,12 +213,6 @@ public final class Mirror {
             }
         }
         return surplus.stream().filter(isInTheWay.negate()).toList();
-    }
-
-    private static Stream<String> parents(String name) {
-        return IntStream.range(0, name.length())
-                .filter(at -> name.charAt(at) == '/')
-                .mapToObj(at -> name.substring(0, at));
     }
 
     private static void deleteEmptyDirectories(Path path) throws IOException {

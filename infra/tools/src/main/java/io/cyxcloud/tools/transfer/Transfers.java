@@ -215,7 +215,7 @@ public final class Transfers {
             if (item.name().endsWith(TransferItem.UNDECODABLE)) {
                 continue; // It cannot be resolved, so it is never deleted.
             }
-            for (Path at = Path.of(item.name()).getParent(); at != null; at = at.getParent()) {
+            for (String at : item.parents()) {
                 if (Files.isSymbolicLink(root.resolve(at))) {
                     throw new OperatorException(
                             "%s is a link to a directory, so nothing was deleted. Remove the link, and transfer its target separately"

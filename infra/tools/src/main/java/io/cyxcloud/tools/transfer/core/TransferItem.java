@@ -1,5 +1,8 @@
 package io.cyxcloud.tools.transfer.core;
 
+import java.util.List;
+import java.util.stream.IntStream;
+
 /**
  * A file or an object in a listing.
  *
@@ -14,5 +17,13 @@ public record TransferItem(String name, long sizeBytes, long modifiedMs, String 
     /** Returns the name for a message. */
     public String label() {
         return name.replace(UNDECODABLE, "");
+    }
+
+    /** Returns the names of the directories above this item, the outermost first. */
+    public List<String> parents() {
+        return IntStream.range(0, name.length())
+                .filter(at -> name.charAt(at) == '/')
+                .mapToObj(at -> name.substring(0, at))
+                .toList();
     }
 }
