@@ -79,8 +79,8 @@ public final class MirrorCommand implements Callable<Integer> {
     private int mirror(Transfers transfers, TransferLocation source, TransferLocation target)
             throws IOException {
         Mirror mirror = new Mirror(transfers, source, target, cacheDirectory(), Instant.now());
-        MirrorPlan plan = mirror.plan();
-        List<TransferItem> surplus = delete ? plan.surplus() : List.of();
+        MirrorPlan plan = delete ? mirror.plan() : mirror.plan().withoutSurplus();
+        List<TransferItem> surplus = plan.surplus();
         if (!surplus.isEmpty() && plan.copies().isEmpty() && plan.sameCount() == 0) {
             throw new OperatorException(
                     "%s is empty; refusing to delete everything in %s".formatted(source, target));
@@ -100,7 +100,7 @@ public final class MirrorCommand implements Callable<Integer> {
         Outcome copies;
         try (TransferProgress progress =
                 Terminal.progress(spec, plan.copies().size(), plan.copyBytes())) {
-            isComplete = mirror.apply(plan.copies(), surplus, progress);
+            isComplete = mirror.apply(plan, progress);
             copies = progress.outcome();
         } finally {
             save(mirror);

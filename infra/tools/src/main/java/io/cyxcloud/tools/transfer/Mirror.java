@@ -48,9 +48,6 @@ public final class Mirror {
     private final MatchCache cache;
     private final Map<String, ContentMatch> matches = new ConcurrentHashMap<>();
 
-    /** The partial files of downloads that were killed. */
-    private List<TransferItem> abandoned = List.of();
-
     /**
      * Prepares a run. At least one location must be in a bucket.
      *
@@ -91,15 +88,6 @@ public final class Mirror {
         // A prefix that has only its own marker counts as empty.
         wanted.values().removeIf(item -> item.name().isEmpty() && item.sizeBytes() == 0);
         present.keySet().removeIf(name -> name.isEmpty() || !Transfers.canHold(source, name));
-        if (target instanceof Local) {
-            abandoned =
-                    present.values().stream()
-                            .filter(item ->
-                                    FileCopier.isPartial(item.name())
-                                            && !wanted.containsKey(item.name()))
-                            .filter(item -> item.modifiedMs() < start.toEpochMilli())
-                            .toList();
-        }
         ParallelKeys.forEach(
                 wanted.values(),
                 Transfers.PARALLELISM,
@@ -110,7 +98,7 @@ public final class Mirror {
                         matches.put(item.name(), match);
                     }
                 });
-        MirrorPlan plan = MirrorPlan.of(wanted, present, matches.keySet());
+        MirrorPlan plan = MirrorPlan.of(wanted, present, matches.keySet(), this::isAbandoned);
         if (source instanceof Remote from) {
             // Whatever lands below the source would be a source in the next run.
             transfers.requireNoOverlap(
@@ -119,6 +107,12 @@ public final class Mirror {
                     from::encloses);
         }
         return plan;
+    }
+
+    private boolean isAbandoned(TransferItem item) {
+        return target instanceof Local
+                && FileCopier.isPartial(item.name())
+                && item.modifiedMs() < start.toEpochMilli();
     }
 
     /** Returns null if the two differ or cannot be read. The copy then reports any failure. */
@@ -167,18 +161,20 @@ public final class Mirror {
 
     /**
      * Copies items and reports each failure. If there is none, it deletes the surplus. Only files
-     * that are in the way of a download are deleted first.
+     * that are abandoned or in the way of a download are deleted first.
      *
      * @return whether every copy succeeded
      * @throws OperatorException if a file in the target does not have its content afterwards
      */
-    public boolean apply(
-            List<TransferItem> copies, List<TransferItem> surplus, TransferProgress progress)
-            throws IOException {
-        List<TransferItem> remaining = surplus;
-        if (target instanceof Local) {
-            transfers.delete(target, abandoned);
-            remaining = makeWay(copies, surplus);
+    public boolean apply(MirrorPlan plan, TransferProgress progress) throws IOException {
+        List<TransferItem> copies = plan.copies();
+        List<TransferItem> remaining = plan.surplus();
+        if (target instanceof Local(Path root)) {
+            // Downloads follow links, so unlike the surplus these are deleted behind links too.
+            for (TransferItem item : plan.abandoned()) {
+                Files.deleteIfExists(root.resolve(item.name()));
+            }
+            remaining = makeWay(copies, plan.surplus());
         }
         Map<String, ContentMatch> copied = transfers.copy(source, target, copies, progress);
         matches.putAll(copied);

@@ -292,7 +292,7 @@ class TransfersTest {
         deniesAnnotating.set(true);
         for (int run = 0; run < 2; run++) {
             Mirror mirror = new Mirror(transfers, source, target, cache, Instant.now());
-            assertThat(mirror.apply(mirror.plan().copies(), List.of(), progress)).isFalse();
+            assertThat(mirror.apply(mirror.plan().withoutSurplus(), progress)).isFalse();
             mirror.save();
             assertThat(objects).containsEntry("b/k", "1");
         }
@@ -399,10 +399,22 @@ class TransfersTest {
         Mirror mirror =
                 new Mirror(transfers, BUCKET, new Local(tree), cache, Instant.now().plusSeconds(1));
 
-        assertThat(mirror.apply(mirror.plan().copies(), List.of(), progress)).isFalse();
+        assertThat(mirror.apply(mirror.plan().withoutSurplus(), progress)).isFalse();
 
         assertThat(kept).hasContent("2");
         assertThat(partial).doesNotExist();
+    }
+
+    @Test
+    void aKilledDownloadBehindALinkIsRemoved(@TempDir Path outside) throws IOException {
+        objects.put("link/x", "1");
+        Files.createSymbolicLink(tree.resolve("link"), outside);
+        Path partial = Files.createFile(outside.resolve("." + UUID.randomUUID() + ".part"));
+
+        assertThat(mirror(BUCKET, new Local(tree))).isOne();
+
+        assertThat(partial).doesNotExist();
+        assertThat(outside.resolve("x")).hasContent("1");
     }
 
     @Test
@@ -412,7 +424,7 @@ class TransfersTest {
         Mirror mirror = new Mirror(transfers, new Local(tree), BUCKET, cache, Instant.now());
         MirrorPlan plan = mirror.plan();
 
-        assertThat(mirror.apply(plan.copies(), plan.surplus(), progress)).isFalse();
+        assertThat(mirror.apply(plan, progress)).isFalse();
         assertThat(objects).containsOnlyKeys("key/below");
     }
 
@@ -421,7 +433,7 @@ class TransfersTest {
         Instant later = Instant.now().plusSeconds(3_600);
         Mirror mirror = new Mirror(transfers, source, target, cache, later);
         MirrorPlan plan = mirror.plan();
-        assertThat(mirror.apply(plan.copies(), plan.surplus(), progress))
+        assertThat(mirror.apply(plan, progress))
                 .as(errors::toString)
                 .isTrue();
         mirror.save();

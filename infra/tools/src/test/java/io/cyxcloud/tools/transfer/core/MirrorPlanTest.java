@@ -22,7 +22,7 @@ class MirrorPlanTest {
                         new TransferItem("newer there", 5, 101, "e"),
                         new TransferItem("other size", 6, 200, "e"),
                         new TransferItem("surplus", 1, 1, "e"));
-        MirrorPlan plan = MirrorPlan.of(source, target, Set.of("same"));
+        MirrorPlan plan = MirrorPlan.of(source, target, Set.of("same"), _ -> false);
         assertThat(plan.copies())
                 .extracting(TransferItem::name)
                 .containsExactly("missing", "newer there", "other size");
