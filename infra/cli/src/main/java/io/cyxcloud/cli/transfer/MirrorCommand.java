@@ -85,8 +85,8 @@ public final class MirrorCommand implements Callable<Integer> {
             throw new OperatorException(
                     "%s is empty; refusing to delete everything in %s".formatted(source, target));
         }
-        save(mirror);
         if (dryRun) {
+            save(mirror);
             show(
                     Stream.concat(
                                     plan.copies().stream()

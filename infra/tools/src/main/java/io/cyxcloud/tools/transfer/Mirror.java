@@ -167,6 +167,12 @@ public final class Mirror {
      * @throws OperatorException if a file in the target does not have its content afterwards
      */
     public boolean apply(MirrorPlan plan, TransferProgress progress) throws IOException {
+        try {
+            // An interrupted copy can have the ETag of an earlier, complete one, so forget that.
+            save();
+        } catch (IOException _) {
+            // The caller saves again afterwards, and reports the failure.
+        }
         List<TransferItem> copies = plan.copies();
         List<TransferItem> remaining = plan.surplus();
         if (target instanceof Local(Path root)) {
@@ -222,10 +228,7 @@ public final class Mirror {
         }
     }
 
-    /**
-     * Saves the matches of this run, so that the next one need not compare them. Call it before
-     * {@link #apply} too: an interrupted copy can have the ETag of an earlier, complete one.
-     */
+    /** Saves the matches of this run, so that the next one need not compare them. */
     public void save() throws IOException {
         cache.write(matches.entrySet().stream().filter(one -> isSettled(one.getValue())), start);
     }

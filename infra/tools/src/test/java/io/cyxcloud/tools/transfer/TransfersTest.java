@@ -304,6 +304,26 @@ class TransfersTest {
     }
 
     @Test
+    void aKilledMirrorLeavesNoRecordOfTheCopyThatItReplaced() throws IOException {
+        Remote source = new Remote("bucket", "a");
+        Remote target = new Remote("bucket", "b");
+        objects.put("a/k", "1");
+        annotations.put("a/k", "text");
+        assertThat(mirror(source, target)).isOne();
+        objects.remove("b/k");
+        annotations.remove("b/k");
+
+        deniesAnnotating.set(true);
+        Mirror killed = new Mirror(transfers, source, target, cache, Instant.now());
+        assertThat(killed.apply(killed.plan(), progress)).isFalse();
+        assertThat(objects).containsEntry("b/k", "1");
+
+        deniesAnnotating.set(false);
+        assertThat(mirror(source, target)).isOne();
+        assertThat(annotations).containsEntry("b/k", "text");
+    }
+
+    @Test
     void aMirrorAcceptsAnUnreadableCopyUnlessItNeedsAnnotations() throws IOException {
         Remote source = new Remote("bucket", "a");
         Remote target = new Remote("bucket", "b");
