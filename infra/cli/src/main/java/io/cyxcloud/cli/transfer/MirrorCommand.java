@@ -37,8 +37,7 @@ import picocli.CommandLine.Spec;
             "  cyxcloud mirror holidays s3://photos/holidays",
             "  cyxcloud mirror --delete s3://photos /backup/photos",
             "  cyxcloud mirror --source-profile old s3://photos s3://photos",
-            "Exit code: 0 if every copy and deletion succeeded, 1 otherwise. Attributes such as"
-                    + " tags are compared until a copy is complete; use cp to copy later changes."
+            "Exit code: 0 if every copy and deletion succeeded, 1 otherwise."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class MirrorCommand implements Callable<Integer> {
@@ -56,6 +55,13 @@ public final class MirrorCommand implements Callable<Integer> {
 
     @Option(names = "--delete", description = "Delete files or objects in TO that are not in FROM.")
     private boolean delete;
+
+    @Option(
+            names = "--verify",
+            description =
+                    "Ignore the record of the last run, and read every file. Between buckets, also"
+                            + " copy objects whose tags, metadata or annotations have changed.")
+    private boolean verify;
 
     @Option(names = "--dry-run", description = "Show the planned changes without applying them.")
     private boolean dryRun;
@@ -78,7 +84,8 @@ public final class MirrorCommand implements Callable<Integer> {
 
     private int mirror(Transfers transfers, TransferLocation source, TransferLocation target)
             throws IOException {
-        Mirror mirror = new Mirror(transfers, source, target, cacheDirectory(), Instant.now());
+        Mirror mirror =
+                new Mirror(transfers, source, target, cacheDirectory(), Instant.now(), verify);
         MirrorPlan plan = delete ? mirror.plan() : mirror.plan().withoutSurplus();
         List<TransferItem> surplus = plan.surplus();
         if (!surplus.isEmpty() && plan.copies().isEmpty() && plan.sameCount() == 0) {
@@ -105,8 +112,9 @@ public final class MirrorCommand implements Callable<Integer> {
         } finally {
             save(mirror);
         }
+        int deleted = isComplete ? surplus.size() : 0;
         Terminal.printResult(
-                spec, json, new Done(copies, plan.sameCount(), isComplete ? surplus.size() : 0));
+                spec, json, new Done(copies, plan.sameCount(), deleted, mirror.compared()));
         return isComplete ? 0 : 1;
     }
 
@@ -132,10 +140,11 @@ public final class MirrorCommand implements Callable<Integer> {
         return Path.of(user.isEmpty() ? home + "/.cache" : user, "cyxcloud", "mirror");
     }
 
-    private record Done(Outcome copies, long same, long deleted) {
+    private record Done(Outcome copies, long same, long deleted, String compared) {
         @Override
         public String toString() {
-            return "%s%n%,d unchanged, %,d deleted".formatted(copies, same, deleted);
+            return "%s%n%,d unchanged, %,d deleted; compared %s"
+                    .formatted(copies, same, deleted, compared);
         }
     }
 

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * One run of a mirror. An item is skipped only if its content is known to be equal on both sides:
  * either {@link ListedContent} finds that now, or an earlier run did and neither side has changed.
  * Between buckets, the first match also needs the attributes, because some follow the content.
+ * Listings do not show their later changes, so only a run that verifies finds those.
  *
  * <p>The times of the two sides are never compared. Even an object that is newer than its file's
  * ctime may be outdated: the file's directory was renamed, the file changed before the commit, or
@@ -45,6 +46,7 @@ public final class Mirror {
     private final TransferLocation source;
     private final TransferLocation target;
     private final Instant start;
+    private final boolean verifies;
     private final MatchCache cache;
     private final Map<String, ContentMatch> matches = new ConcurrentHashMap<>();
 
@@ -52,17 +54,20 @@ public final class Mirror {
      * Prepares a run. At least one location must be in a bucket.
      *
      * @param start the current time
+     * @param verifies whether to ignore earlier runs, and compare all that a copy keeps
      */
     public Mirror(
             Transfers transfers,
             TransferLocation source,
             TransferLocation target,
             Path cacheDirectory,
-            Instant start) {
+            Instant start,
+            boolean verifies) {
         this.transfers = transfers;
         this.source = source;
         this.target = target;
         this.start = start;
+        this.verifies = verifies;
         this.cache =
                 new MatchCache(
                         cacheDirectory,
@@ -131,11 +136,12 @@ public final class Mirror {
                 return null;
             }
             boolean isSame =
-                    cache.contains(name, match)
+                    isRecorded(name, match)
                             || (original.matches(content(transfers.target(), target, copy))
                                     && transfers.isFinished(
                                             (Remote) source.resolve(name),
-                                            (Remote) target.resolve(name)));
+                                            (Remote) target.resolve(name),
+                                            verifies));
             return isSame ? match : null;
         } catch (IOException | OperatorException _) {
             return null;
@@ -149,8 +155,25 @@ public final class Mirror {
         boolean isSame =
                 Files.isRegularFile(file)
                         && stamp.sizeBytes() == object.sizeBytes()
-                        && (cache.contains(name, match) || object.matches(file, stamp));
+                        && (isRecorded(name, match) || object.matches(file, stamp));
         return isSame ? match : null;
+    }
+
+    private boolean isRecorded(String name, ContentMatch match) {
+        return !verifies && cache.contains(name, match);
+    }
+
+    /** Tells the user what is known to be equal in the items that this run skips. */
+    public String compared() {
+        if (source instanceof Local || target instanceof Local) {
+            return verifies
+                    ? "content"
+                    : "content, trusting unchanged file times (--verify reads every file)";
+        }
+        if (!verifies) {
+            return "content only (--verify also compares tags and other attributes)";
+        }
+        return transfers.copiesTags() ? "content and attributes" : "content and attributes but tags";
     }
 
     private static ListedContent content(

@@ -340,14 +340,14 @@ public final class Transfers {
     /** Reads what a copy needs, and what a move would lose. */
     RemoteVersion read(AttributePath path, Remote object, TransferLocation target) {
         RemoteBucket bucket = source.bucket(object.bucket());
-
-        Predicate<Attribute> isWanted =
-                attribute ->
-                        path.keeps(attribute) && (attribute != Attribute.TAGS || settings.tags());
         return source.request(_ ->
                 target instanceof Local && path == AttributePath.CP
                         ? VersionReader.readContent(bucket, object.key())
-                        : VersionReader.read(bucket, object.key(), isWanted));
+                        : VersionReader.read(bucket, object.key(), one -> isWanted(path, one)));
+    }
+
+    private boolean isWanted(AttributePath path, Attribute attribute) {
+        return path.keeps(attribute) && (attribute != Attribute.TAGS || settings.tags());
     }
 
     /** Copies an object. Throws if a copy in a bucket lacks an attribute that was read. */
@@ -428,9 +428,21 @@ public final class Transfers {
         return new ContentMatch(List.of(original.listed().etag(), written.etag()), null);
     }
 
-    /** Returns whether an existing copy passes the check of its attributes that a new one gets. */
-    boolean isFinished(Remote from, Remote to) {
+    /**
+     * Returns whether an existing copy passes the check of its attributes that a new one gets.
+     *
+     * @param isStrict also fails a copy with tags or annotations that its source no longer has, and
+     *     a pair whose attributes cannot all be read
+     */
+    boolean isFinished(Remote from, Remote to, boolean isStrict) {
         RemoteVersion original = read(AttributePath.CP, from, to);
+        if (isStrict && !original.denied().isEmpty()) {
+            return false;
+        }
+        Set<Attribute> exact =
+                Stream.of(Attribute.values())
+                        .filter(one -> isStrict && isWanted(AttributePath.CP, one))
+                        .collect(Collectors.toSet());
         var copier =
                 new VersionCopier(
                         source.bucket(from.bucket()),
@@ -439,9 +451,9 @@ public final class Transfers {
                         overrides(),
                         context(_ -> {}, (_, _) -> {}));
         try {
-            return endpoint.request(_ -> copier.isFinished(original, to.key()));
+            return endpoint.request(_ -> copier.isFinished(original, to.key(), exact));
         } catch (OperatorException e) {
-            return mayStayUnchecked(copier, original, e);
+            return !isStrict && mayStayUnchecked(copier, original, e);
         }
     }
 

@@ -50,6 +50,8 @@ class TransfersTest {
     private static final Remote BUCKET = new Remote("bucket", "");
     private static final String ANNOTATED =
             "<AnnotationList><Annotations><E><AnnotationName>n</AnnotationName></E></Annotations></AnnotationList>";
+    private static final String TAGGED =
+            "<Tagging><TagSet><Tag><Key>t</Key><Value>%s</Value></Tag></TagSet></Tagging>";
 
     private final Map<String, String> objects = new ConcurrentSkipListMap<>();
     private final AtomicReference<String> textAtCommit = new AtomicReference<>("");
@@ -58,6 +60,8 @@ class TransfersTest {
     private final AtomicReference<UnaryOperator<String>> etags =
             new AtomicReference<>(TransfersTest::md5);
     private final Map<String, String> annotations = new ConcurrentHashMap<>();
+    private final Map<String, String> tags = new ConcurrentHashMap<>();
+    private final AtomicBoolean verifies = new AtomicBoolean();
     private final AtomicBoolean deniesAnnotating = new AtomicBoolean();
     private final AtomicReference<String> unreadableKey = new AtomicReference<>("none");
     private final StringWriter errors = new StringWriter();
@@ -291,7 +295,7 @@ class TransfersTest {
         annotations.put("a/k", "text");
         deniesAnnotating.set(true);
         for (int run = 0; run < 2; run++) {
-            Mirror mirror = new Mirror(transfers, source, target, cache, Instant.now());
+            Mirror mirror = new Mirror(transfers, source, target, cache, Instant.now(), false);
             assertThat(mirror.apply(mirror.plan().withoutSurplus(), progress)).isFalse();
             mirror.save();
             assertThat(objects).containsEntry("b/k", "1");
@@ -314,7 +318,7 @@ class TransfersTest {
         annotations.remove("b/k");
 
         deniesAnnotating.set(true);
-        Mirror killed = new Mirror(transfers, source, target, cache, Instant.now());
+        Mirror killed = new Mirror(transfers, source, target, cache, Instant.now(), false);
         assertThat(killed.apply(killed.plan(), progress)).isFalse();
         assertThat(objects).containsEntry("b/k", "1");
 
@@ -331,8 +335,45 @@ class TransfersTest {
         unreadableKey.set("b/k");
         assertThat(plan(source, target).copies()).isEmpty();
 
+        assertThat(new Mirror(transfers, source, target, cache, Instant.now(), true).plan().copies())
+                .as("a run that verifies")
+                .hasSize(1);
+
         annotations.put("a/k", "text");
         assertThat(plan(source, target).copies()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void verifyingCopiesAddedChangedAndRemovedAttributes(boolean isTag) throws IOException {
+        Map<String, String> values = isTag ? tags : annotations;
+        Remote source = new Remote("bucket", "a");
+        Remote target = new Remote("bucket", "b");
+        objects.put("a/k", "1");
+        assertThat(mirror(source, target)).isOne();
+
+        for (String value : List.of("added", "changed", "")) {
+            values.compute("a/k", (_, _) -> value.isEmpty() ? null : value);
+            verifies.set(false);
+            assertUnchanged(source, target);
+
+            verifies.set(true);
+            assertThat(mirror(source, target)).as(value).isOne();
+            assertThat(values.getOrDefault("b/k", "")).isEqualTo(value);
+            assertThat(mirror(source, target)).isZero();
+        }
+    }
+
+    @Test
+    void verifyingComparesARecordedFileAgain() throws IOException {
+        etags.set(_ -> "1");
+        Files.writeString(file, "1");
+        assertThat(mirror(new Local(tree), BUCKET)).isOne();
+        objects.put("key", "2");
+        assertUnchanged(new Local(tree), BUCKET);
+
+        verifies.set(true);
+        assertThat(mirror(new Local(tree), BUCKET)).isOne();
     }
 
     @Test
@@ -342,7 +383,7 @@ class TransfersTest {
         Instant now = FileStamp.read(Files.writeString(file, "1")).changed().toInstant();
 
         for (int run = 0; run < 2; run++) {
-            Mirror mirror = new Mirror(transfers, new Local(tree), BUCKET, cache, now);
+            Mirror mirror = new Mirror(transfers, new Local(tree), BUCKET, cache, now, false);
             assertThat(mirror.plan().copies()).isEmpty();
             mirror.save();
         }
@@ -417,7 +458,13 @@ class TransfersTest {
                 Files.writeString(Files.createDirectory(tree.resolve("x")).resolve(".a.part"), "2");
         Path partial = Files.writeString(tree.resolve("." + UUID.randomUUID() + ".part"), "3");
         Mirror mirror =
-                new Mirror(transfers, BUCKET, new Local(tree), cache, Instant.now().plusSeconds(1));
+                new Mirror(
+                        transfers,
+                        BUCKET,
+                        new Local(tree),
+                        cache,
+                        Instant.now().plusSeconds(1),
+                        false);
 
         assertThat(mirror.apply(mirror.plan().withoutSurplus(), progress)).isFalse();
 
@@ -441,7 +488,7 @@ class TransfersTest {
     void nothingIsDeletedAfterAFailedCopy() throws IOException {
         objects.put("key/below", "1");
         Files.createSymbolicLink(file, Path.of("unmounted"));
-        Mirror mirror = new Mirror(transfers, new Local(tree), BUCKET, cache, Instant.now());
+        Mirror mirror = new Mirror(transfers, new Local(tree), BUCKET, cache, Instant.now(), false);
         MirrorPlan plan = mirror.plan();
 
         assertThat(mirror.apply(plan, progress)).isFalse();
@@ -451,7 +498,7 @@ class TransfersTest {
     /** Mirrors with deletion, long after the last change, and returns the number of copies. */
     private int mirror(TransferLocation source, TransferLocation target) throws IOException {
         Instant later = Instant.now().plusSeconds(3_600);
-        Mirror mirror = new Mirror(transfers, source, target, cache, later);
+        Mirror mirror = new Mirror(transfers, source, target, cache, later, verifies.get());
         MirrorPlan plan = mirror.plan();
         assertThat(mirror.apply(plan, progress))
                 .as(errors::toString)
@@ -468,7 +515,7 @@ class TransfersTest {
     }
 
     private MirrorPlan plan(TransferLocation source, TransferLocation target) throws IOException {
-        return new Mirror(transfers, source, target, cache, Instant.now()).plan();
+        return new Mirror(transfers, source, target, cache, Instant.now(), false).plan();
     }
 
     private String etag(String key) {
@@ -518,6 +565,9 @@ class TransfersTest {
             if (exchange.getRequestHeaders().getFirst("x-amz-copy-source") instanceof String from) {
                 objects.put(key, objects.getOrDefault(from.replaceFirst("^/?bucket/", ""), ""));
                 response = "<Copied><ETag>%s</ETag></Copied>".formatted(etag(key));
+                String tagging = exchange.getRequestHeaders().getFirst("x-amz-tagging");
+                tags.compute(key, (_, _) -> tagging == null ? null : tagging.replace("t=", ""));
+                annotations.remove(key);
             } else if (annotates) {
                 annotations.put(key, body);
             } else if (query.contains("annotationName")) {
@@ -525,7 +575,7 @@ class TransfersTest {
             } else if (query.startsWith("annotation")) {
                 response = annotations.containsKey(key) ? ANNOTATED : "<AnnotationList/>";
             } else if (query.startsWith("tagging")) {
-                response = "";
+                response = tags.containsKey(key) ? TAGGED.formatted(tags.get(key)) : "";
             }
             var headers = exchange.getResponseHeaders();
             if (!query.startsWith("annotation")) {

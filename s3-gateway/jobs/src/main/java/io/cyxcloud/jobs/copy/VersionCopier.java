@@ -127,18 +127,25 @@ public record VersionCopier(
                 || found.sizeBytes() != original.listed().sizeBytes()) {
             throw new ProtocolException("the copy has been replaced, or is incomplete");
         }
-        requireKept(key, readBack(original, found, head).update(CopiedVersion.ATTACHED));
+        requireKept(key, readBack(original, found, head, Set.of()).update(CopiedVersion.ATTACHED));
     }
 
-    /** Returns whether a key's current version has the attributes that {@link #finish} requires. */
-    public boolean isFinished(RemoteVersion original, String key) throws IOException {
+    /**
+     * Returns whether a key's current version has the attributes that {@link #finish} requires.
+     *
+     * @param exact attributes that are compared even if the original has none
+     */
+    public boolean isFinished(RemoteVersion original, String key, Set<Attribute> exact)
+            throws IOException {
         Headers head = VersionReader.head(target, key, null);
         Set<Attribute> lost =
-                readBack(original, RemoteBucket.described(key, null, head), head).differences();
+                readBack(original, RemoteBucket.described(key, null, head), head, exact)
+                        .differences();
         return lost.isEmpty() || isTolerated(lost);
     }
 
-    private CopiedVersion readBack(RemoteVersion original, ListedKeyVersion found, Headers head)
+    private CopiedVersion readBack(
+            RemoteVersion original, ListedKeyVersion found, Headers head, Set<Attribute> exact)
             throws IOException {
         Predicate<Attribute> isChecked =
                 attribute ->
@@ -149,7 +156,9 @@ public record VersionCopier(
                             default -> path.keeps(attribute);
                         };
         return new CopiedVersion(
-                this, original, VersionReader.read(target, found, head, isChecked));
+                this,
+                original,
+                VersionReader.read(target, found, head, isChecked.or(exact::contains)));
     }
 
     /** Returns the headers that create a copy, and notes what they leave out. */
