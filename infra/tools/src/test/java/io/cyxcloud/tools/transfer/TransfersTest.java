@@ -1,8 +1,11 @@
 package io.cyxcloud.tools.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -22,6 +25,8 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -389,6 +394,27 @@ class TransfersTest {
         }
 
         assertThat(objectRequests).containsExactly("GET", "GET");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMirrorFindsAWriteToAMappedPageThatWasDirty(boolean isPresent) throws IOException {
+        assumeThat(Files.getFileStore(tree).type()).isNotEqualTo("tmpfs");
+        if (isPresent) {
+            objects.put("key", "1");
+        }
+        try (FileChannel channel = FileChannel.open(Files.writeString(file, "0"), READ, WRITE)) {
+            MappedByteBuffer page = channel.map(FileChannel.MapMode.READ_WRITE, 0, 1);
+            page.put(0, (byte) '1');
+            // The next write may fall into the same tick of the clock.
+            Files.setLastModifiedTime(file, FileTime.fromMillis(1));
+            assertThat(mirror(new Local(tree), BUCKET)).isEqualTo(isPresent ? 0 : 1);
+
+            page.put(0, (byte) '2');
+
+            assertThat(mirror(new Local(tree), BUCKET)).isOne();
+            assertThat(objects).containsEntry("key", "2");
+        }
     }
 
     @Test

@@ -50,6 +50,7 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
         Map<String, String> headers = ObjectUpload.headers(attributes);
         headers.putAll(overrides);
         FileStamp before = FileStamp.read(file);
+        FileStamp.exposeMappedWrites(file);
         Written written =
                 new ObjectUpload(bucket, key, headers, Map.of(), context)
                         .run(

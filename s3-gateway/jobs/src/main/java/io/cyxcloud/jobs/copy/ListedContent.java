@@ -50,6 +50,7 @@ public record ListedContent(RemoteBucket bucket, String key, String etag, long s
         if (sizeBytes != stamp.sizeBytes()) {
             return false;
         }
+        FileStamp.exposeMappedWrites(file);
         try (InputStream bytes = Files.newInputStream(file)) {
             return (sizeBytes == 0 || isEtagOf(file) || hasBytes(bytes))
                     && stamp.equals(FileStamp.read(file));
