@@ -3,7 +3,9 @@ package io.cyxcloud.tools.transfer;
 import io.cyxcloud.events.object.Attribute;
 import io.cyxcloud.events.object.AttributePath;
 import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.jobs.copy.ContentMatch;
 import io.cyxcloud.jobs.copy.FileStamp;
+import io.cyxcloud.jobs.copy.ListedContent;
 import io.cyxcloud.jobs.copy.RemoteVersion;
 import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -14,13 +16,16 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.text.Normalizer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * that {@link AttributePath#MV} keeps, and only if it has not changed meanwhile. Blocking.
  */
 public final class Moves {
+    /** At 4 bytes each, these leave room for a suffix of 24 in a file name of 255 bytes. */
+    private static final int ASIDE_CODE_POINTS_MAX = 57;
+
     private final Transfers transfers;
     private final S3Endpoint source;
     private final Map<String, Object> inodeLocks = new ConcurrentHashMap<>();
@@ -111,8 +119,8 @@ public final class Moves {
                 synchronized (
                         inodeLocks.computeIfAbsent(
                                 FileStamp.read(file).inode(), _ -> new Object())) {
-                    transfers.upload(file, to, item, progress);
-                    Files.delete(file);
+                    ContentMatch match = transfers.upload(file, to, item, progress);
+                    deleteIfCopied(file, (Remote) to, match);
                 }
             }
             case Remote object -> {
@@ -131,6 +139,46 @@ public final class Moves {
             }
         }
         progress.fileCompleted();
+    }
+
+    /**
+     * Deletes a file if it has its object's content. It is renamed first, so that no program can
+     * open or replace it between the comparison and the deletion. A crash leaves it under that name.
+     */
+    private void deleteIfCopied(Path file, Remote object, ContentMatch match) throws IOException {
+        long sizeBytes = Objects.requireNonNull(match.file()).sizeBytes();
+        ListedContent copy = transfers.target().content(object, match.etags().getFirst(), sizeBytes);
+        Path aside = Files.move(file, aside(file), StandardCopyOption.ATOMIC_MOVE);
+        try {
+            // The rename has changed the ctime, so the upload's stamp proves nothing.
+            if (!S3Endpoint.transfer(_ -> copy.matches(aside, FileStamp.read(aside)))) {
+                throw new OperatorException("it changed during the move");
+            }
+            Files.delete(aside);
+        } catch (IOException | RuntimeException e) {
+            throw new OperatorException(
+                    "%s was not deleted: %s%s".formatted(file, e.getMessage(), putBack(aside, file)),
+                    e);
+        }
+    }
+
+    private static Path aside(Path file) {
+        int[] name = String.valueOf(file.getFileName()).codePoints().toArray();
+        return file.resolveSibling(
+                new String(name, 0, Math.min(name.length, ASIDE_CODE_POINTS_MAX))
+                        + ".moving-"
+                        + Long.toHexString(ThreadLocalRandom.current().nextLong()));
+    }
+
+    /** Returns a sentence with the file's new name if it cannot have its old one, or else "". */
+    private static String putBack(Path aside, Path file) {
+        try {
+            Files.createLink(file, aside); // Unlike a rename, a link never replaces a file.
+            Files.delete(aside);
+            return "";
+        } catch (IOException _) {
+            return ". It is now " + aside;
+        }
     }
 
     private static Set<Attribute> lostInFile(RemoteVersion object) {

@@ -60,6 +60,7 @@ class TransfersTest {
 
     private final Map<String, String> objects = new ConcurrentSkipListMap<>();
     private final AtomicReference<String> textAtCommit = new AtomicReference<>("");
+    private final AtomicReference<FileChange> atRead = new AtomicReference<>(() -> {});
     private final String listedTime = IsoTime.format(System.currentTimeMillis() + 1_800_000);
     private final List<String> objectRequests = new CopyOnWriteArrayList<>();
     private final AtomicReference<UnaryOperator<String>> etags =
@@ -82,6 +83,10 @@ class TransfersTest {
     private final Path tree;
     private final Path file;
     private final Path cache;
+
+    private interface FileChange {
+        void apply() throws IOException;
+    }
 
     TransfersTest(@TempDir Path tree, @TempDir Path cache) throws IOException {
         this.cache = cache;
@@ -143,6 +148,55 @@ class TransfersTest {
 
         assertThat(objects).containsExactly(Map.entry("key", "new"));
         assertThat(tree).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMoveKeepsAWriteThatFollowsTheUpload(boolean isNameTaken) throws IOException {
+        Files.writeString(file, "old");
+        // The upload of such an object is followed by a read, just before the deletion.
+        isEncrypted.set(true);
+        try (FileChannel writer = FileChannel.open(file, WRITE)) {
+            atRead.set(() -> {
+                writer.write(UTF_8.encode("newer"));
+                if (isNameTaken) {
+                    Files.writeString(file, "other");
+                }
+            });
+
+            new Moves(transfers).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
+        }
+
+        List<TransferItem> left = items(new Local(tree));
+        assertThat(left).hasSize(isNameTaken ? 2 : 1);
+        assertThat(file).hasContent(isNameTaken ? "other" : "newer");
+        assertThat(tree.resolve(left.getLast().name())).hasContent("newer");
+        assertThat(errors.toString()).contains("changed during the move", left.getLast().name());
+        assertThat(progress.outcome().copied()).isZero();
+    }
+
+    @Test
+    void aMoveKeepsAFileThatIsCreatedJustBeforeTheDeletion() throws IOException {
+        Files.writeString(file, "old");
+        isEncrypted.set(true);
+        atRead.set(() -> Files.writeString(file, "new"));
+
+        new Moves(transfers).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
+
+        assertThat(objects).containsExactly(Map.entry("key", "old"));
+        assertThat(items(new Local(tree))).hasSize(1);
+        assertThat(file).hasContent("new");
+    }
+
+    @Test
+    void aLongNameAndARelativeLinkAreMoved() throws IOException {
+        Path target = Files.writeString(cache.resolve("target"), "1");
+        Files.createSymbolicLink(tree.resolve("n".repeat(255)), tree.relativize(target));
+
+        new Moves(transfers).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
+
+        assertThat(tree).isEmptyDirectory();
+        assertThat(target).hasContent("1");
     }
 
     @Test
@@ -587,6 +641,9 @@ class TransfersTest {
             }
             if (!key.isEmpty()) {
                 objectRequests.add(method);
+                if (method.equals("GET")) {
+                    atRead.get().apply();
+                }
             }
             if (exchange.getRequestHeaders().getFirst("x-amz-copy-source") instanceof String from) {
                 objects.put(key, objects.getOrDefault(from.replaceFirst("^/?bucket/", ""), ""));
