@@ -65,7 +65,7 @@ class SalvageIT {
         this.cluster = cluster;
         this.data = cluster.directory();
         this.s3 = s3;
-        this.attributed = new AttributedObjects(cluster);
+        this.attributed = new AttributedObjects(cluster, cluster.credentials());
     }
 
     @AfterEach

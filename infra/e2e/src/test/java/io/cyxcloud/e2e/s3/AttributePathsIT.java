@@ -3,10 +3,13 @@ package io.cyxcloud.e2e.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cyxcloud.admin.identity.PolicyApi;
+import io.cyxcloud.admin.identity.UserApi;
 import io.cyxcloud.admin.replication.ReplicationApi;
 import io.cyxcloud.e2e.operations.AdminSession;
 import io.cyxcloud.e2e.support.AttributedObjects;
 import io.cyxcloud.e2e.support.AttributedObjects.Sample;
+import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.object.Attribute;
 import io.cyxcloud.events.object.AttributePath;
 import io.cyxcloud.events.object.AttributeRule;
@@ -29,6 +32,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.CopyObjectRequest;
@@ -52,8 +58,31 @@ class AttributePathsIT {
     AttributePathsIT(TestCluster cluster, S3AsyncClient s3) throws Exception {
         this.cluster = cluster;
         this.s3 = s3;
-        this.objects = new AttributedObjects(cluster);
+        this.objects = new AttributedObjects(cluster, secondUser());
         this.written = objects.create(source);
+    }
+
+    /** Root makes the copies, so only another user's samples show that a path resets the owner. */
+    private AwsCredentialsProvider secondUser() throws Exception {
+        String name = UUID.randomUUID().toString();
+        try (AdminSession root = AdminSession.open(cluster)) {
+            var _ = root.admin().call(UserApi.CREATE, new UserApi.NewUser(name, null));
+            var policy = new PolicyApi.Binding(name, "administrator");
+            var _ = root.admin().call(PolicyApi.of(EntityKind.USER).attach(), policy);
+            var key = root.admin().call(UserApi.CREATE_KEY, new UserApi.NewKey(name, null, null));
+            var user =
+                    StaticCredentialsProvider.create(
+                            AwsBasicCredentials.create(key.accessKey(), key.secret()));
+            await("the gateway to load the user's key")
+                    .atMost(Duration.ofSeconds(30))
+                    .ignoreExceptions()
+                    .untilAsserted(() ->
+                            s3.listBuckets(b ->
+                                            b.overrideConfiguration(
+                                                    o -> o.credentialsProvider(user)))
+                                    .join());
+            return user;
+        }
     }
 
     @AfterEach
@@ -156,7 +185,7 @@ class AttributePathsIT {
                                     "s3://" + target,
                                     cluster.option()))
                     .contains("2 of 3", "SSE-C");
-            assertCopied(path);
+            objects.assertCarried(path, written, target);
         }
         assertThat(s3.listObjectsV2(b -> b.bucket(source)).join().contents())
                 .extracting(S3Object::key)
@@ -183,7 +212,7 @@ class AttributePathsIT {
                 .forEach(one ->
                         one.computeIfPresent(
                                 Attribute.MODIFIED, (_, ms) -> (long) ms / 1_000 * 1_000));
-        assertCopied(AttributePath.MIGRATE);
+        objects.assertCarried(AttributePath.MIGRATE, written, target);
     }
 
     @Test
@@ -209,16 +238,7 @@ class AttributePathsIT {
                                     .containsExactly("COMPLETED", "FAILED"));
             root.admin().call(ReplicationApi.REMOVE, new ReplicationApi.TargetName(source));
         }
-        assertCopied(AttributePath.REPLICATE);
-    }
-
-    /** Root writes the samples and their copies, so a copy that has an ACL has the same owner. */
-    private void assertCopied(AttributePath path) {
-        written.forEach((sample, attributes) ->
-                AttributedObjects.assertCarried(
-                        one -> path.rule(one == Attribute.OWNER ? Attribute.GRANTS : one),
-                        attributes,
-                        objects.read(target, sample)));
+        objects.assertCarried(AttributePath.REPLICATE, written, target);
     }
 
     private void overwrite() {

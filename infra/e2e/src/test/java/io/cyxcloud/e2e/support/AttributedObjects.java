@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.core.async.AsyncResponseTransformer;
@@ -66,11 +67,17 @@ public final class AttributedObjects implements AutoCloseable {
     private static final byte[] CONTENT = TestBucketClient.content(PART_BYTES + 1_000);
 
     private final S3AsyncClient s3;
+    private final AwsCredentialsProvider writer;
     private final ProcessContext context;
     private final Metadata metadata;
 
-    /** Connects to a cluster, and creates the samples' KMS key unless it exists. */
-    public AttributedObjects(TestCluster cluster) throws Exception {
+    /**
+     * Connects to a cluster, and creates the samples' KMS key unless it exists.
+     *
+     * @param writer owns the samples. Root does everything else
+     */
+    public AttributedObjects(TestCluster cluster, AwsCredentialsProvider writer) throws Exception {
+        this.writer = writer;
         StringWriter output = new StringWriter();
         if (Commands.run(output, "keys", "create", cluster.option(), KMS_KEY) != 0) {
             assertThat(output.toString()).contains("already exists");
@@ -107,7 +114,10 @@ public final class AttributedObjects implements AutoCloseable {
     /** Writes a sample to a bucket from {@link #createBucket}. */
     public void put(String bucket, Sample sample) {
         String key = sample.name();
-        var secret = customerKey(sample == Sample.CUSTOMER_KEY);
+        var secret =
+                customerKey(sample == Sample.CUSTOMER_KEY).toBuilder()
+                        .credentialsProvider(writer)
+                        .build();
         var start =
                 CreateMultipartUploadRequest.builder()
                         .bucket(bucket)
