@@ -25,7 +25,6 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * One run of a mirror. An item is skipped only if its content is known to be equal on both sides:
  * either {@link ListedContent} finds that now, or an earlier run did and neither side has changed.
  * Between buckets, the first match also needs the attributes, because some follow the content.
+ * Listings do not show their later changes, so only a run that verifies finds those.
  *
  * <p>The times of the two sides are never compared. Even an object that is newer than its file's
  * ctime may be outdated: the file's directory was renamed, the file changed before the commit, or
@@ -46,27 +46,28 @@ public final class Mirror {
     private final TransferLocation source;
     private final TransferLocation target;
     private final Instant start;
+    private final boolean verifies;
     private final MatchCache cache;
     private final Map<String, ContentMatch> matches = new ConcurrentHashMap<>();
-
-    /** The partial files of downloads that were killed. */
-    private List<TransferItem> abandoned = List.of();
 
     /**
      * Prepares a run. At least one location must be in a bucket.
      *
      * @param start the current time
+     * @param verifies whether to ignore earlier runs, and compare all that a copy keeps
      */
     public Mirror(
             Transfers transfers,
             TransferLocation source,
             TransferLocation target,
             Path cacheDirectory,
-            Instant start) {
+            Instant start,
+            boolean verifies) {
         this.transfers = transfers;
         this.source = source;
         this.target = target;
         this.start = start;
+        this.verifies = verifies;
         this.cache =
                 new MatchCache(
                         cacheDirectory,
@@ -92,15 +93,6 @@ public final class Mirror {
         // A prefix that has only its own marker counts as empty.
         wanted.values().removeIf(item -> item.name().isEmpty() && item.sizeBytes() == 0);
         present.keySet().removeIf(name -> name.isEmpty() || !Transfers.canHold(source, name));
-        if (target instanceof Local) {
-            abandoned =
-                    present.values().stream()
-                            .filter(item ->
-                                    FileCopier.isPartial(item.name())
-                                            && !wanted.containsKey(item.name()))
-                            .filter(item -> item.modifiedMs() < start.toEpochMilli())
-                            .toList();
-        }
         ParallelKeys.forEach(
                 wanted.values(),
                 Transfers.PARALLELISM,
@@ -111,7 +103,7 @@ public final class Mirror {
                         matches.put(item.name(), match);
                     }
                 });
-        MirrorPlan plan = MirrorPlan.of(wanted, present, matches.keySet());
+        MirrorPlan plan = MirrorPlan.of(wanted, present, matches.keySet(), this::isAbandoned);
         if (source instanceof Remote from) {
             // Whatever lands below the source would be a source in the next run.
             transfers.requireNoOverlap(
@@ -120,6 +112,12 @@ public final class Mirror {
                     from::encloses);
         }
         return plan;
+    }
+
+    private boolean isAbandoned(TransferItem item) {
+        return target instanceof Local
+                && FileCopier.isPartial(item.name())
+                && item.modifiedMs() < start.toEpochMilli();
     }
 
     /** Returns null if the two differ or cannot be read. The copy then reports any failure. */
@@ -138,11 +136,12 @@ public final class Mirror {
                 return null;
             }
             boolean isSame =
-                    cache.contains(name, match)
+                    isRecorded(name, match)
                             || (original.matches(content(transfers.target(), target, copy))
                                     && transfers.isFinished(
                                             (Remote) source.resolve(name),
-                                            (Remote) target.resolve(name)));
+                                            (Remote) target.resolve(name),
+                                            verifies));
             return isSame ? match : null;
         } catch (IOException | OperatorException _) {
             return null;
@@ -156,8 +155,25 @@ public final class Mirror {
         boolean isSame =
                 Files.isRegularFile(file)
                         && stamp.sizeBytes() == object.sizeBytes()
-                        && (cache.contains(name, match) || object.matches(file, stamp));
+                        && (isRecorded(name, match) || object.matches(file, stamp));
         return isSame ? match : null;
+    }
+
+    private boolean isRecorded(String name, ContentMatch match) {
+        return !verifies && cache.contains(name, match);
+    }
+
+    /** Tells the user what is known to be equal in the items that this run skips. */
+    public String compared() {
+        if (source instanceof Local || target instanceof Local) {
+            return verifies
+                    ? "content"
+                    : "content, trusting unchanged file times (--verify reads every file)";
+        }
+        if (!verifies) {
+            return "content only (--verify also compares tags and other attributes)";
+        }
+        return transfers.copiesTags() ? "content and attributes" : "content and attributes but tags";
     }
 
     private static ListedContent content(
@@ -168,18 +184,26 @@ public final class Mirror {
 
     /**
      * Copies items and reports each failure. If there is none, it deletes the surplus. Only files
-     * that are in the way of a download are deleted first.
+     * that are abandoned or in the way of a download are deleted first.
      *
      * @return whether every copy succeeded
      * @throws OperatorException if a file in the target does not have its content afterwards
      */
-    public boolean apply(
-            List<TransferItem> copies, List<TransferItem> surplus, TransferProgress progress)
-            throws IOException {
-        List<TransferItem> remaining = surplus;
-        if (target instanceof Local) {
-            transfers.delete(target, abandoned);
-            remaining = makeWay(copies, surplus);
+    public boolean apply(MirrorPlan plan, TransferProgress progress) throws IOException {
+        try {
+            // An interrupted copy can have the ETag of an earlier, complete one, so forget that.
+            save();
+        } catch (IOException _) {
+            // The caller saves again afterwards, and reports the failure.
+        }
+        List<TransferItem> copies = plan.copies();
+        List<TransferItem> remaining = plan.surplus();
+        if (target instanceof Local(Path root)) {
+            // Downloads follow links, so unlike the surplus these are deleted behind links too.
+            for (TransferItem item : plan.abandoned()) {
+                Files.deleteIfExists(root.resolve(item.name()));
+            }
+            remaining = makeWay(copies, plan.surplus());
         }
         Map<String, ContentMatch> copied = transfers.copy(source, target, copies, progress);
         matches.putAll(copied);
@@ -196,11 +220,13 @@ public final class Mirror {
             throws IOException {
         Set<String> files = copies.stream().map(TransferItem::name).collect(Collectors.toSet());
         Set<String> directories =
-                files.stream().flatMap(Mirror::parents).collect(Collectors.toSet());
+                copies.stream()
+                        .flatMap(item -> item.parents().stream())
+                        .collect(Collectors.toSet());
         Predicate<TransferItem> isInTheWay =
                 item ->
                         directories.contains(item.name())
-                                || parents(item.name()).anyMatch(files::contains);
+                                || item.parents().stream().anyMatch(files::contains);
         transfers.delete(target, surplus.stream().filter(isInTheWay).toList());
         for (TransferItem item : copies) {
             try {
@@ -214,12 +240,6 @@ public final class Mirror {
         return surplus.stream().filter(isInTheWay.negate()).toList();
     }
 
-    private static Stream<String> parents(String name) {
-        return IntStream.range(0, name.length())
-                .filter(at -> name.charAt(at) == '/')
-                .mapToObj(at -> name.substring(0, at));
-    }
-
     private static void deleteEmptyDirectories(Path path) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
@@ -231,10 +251,7 @@ public final class Mirror {
         }
     }
 
-    /**
-     * Saves the matches of this run, so that the next one need not compare them. Call it before
-     * {@link #apply} too: an interrupted copy can have the ETag of an earlier, complete one.
-     */
+    /** Saves the matches of this run, so that the next one need not compare them. */
     public void save() throws IOException {
         cache.write(matches.entrySet().stream().filter(one -> isSettled(one.getValue())), start);
     }

@@ -1,8 +1,11 @@
 package io.cyxcloud.tools.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -22,6 +25,8 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -50,14 +55,19 @@ class TransfersTest {
     private static final Remote BUCKET = new Remote("bucket", "");
     private static final String ANNOTATED =
             "<AnnotationList><Annotations><E><AnnotationName>n</AnnotationName></E></Annotations></AnnotationList>";
+    private static final String TAGGED =
+            "<Tagging><TagSet><Tag><Key>t</Key><Value>%s</Value></Tag></TagSet></Tagging>";
 
     private final Map<String, String> objects = new ConcurrentSkipListMap<>();
     private final AtomicReference<String> textAtCommit = new AtomicReference<>("");
+    private final AtomicReference<FileChange> atRead = new AtomicReference<>(() -> {});
     private final String listedTime = IsoTime.format(System.currentTimeMillis() + 1_800_000);
     private final List<String> objectRequests = new CopyOnWriteArrayList<>();
     private final AtomicReference<UnaryOperator<String>> etags =
             new AtomicReference<>(TransfersTest::md5);
     private final Map<String, String> annotations = new ConcurrentHashMap<>();
+    private final Map<String, String> tags = new ConcurrentHashMap<>();
+    private final AtomicBoolean verifies = new AtomicBoolean();
     private final AtomicBoolean deniesAnnotating = new AtomicBoolean();
     private final AtomicReference<String> unreadableKey = new AtomicReference<>("none");
     private final StringWriter errors = new StringWriter();
@@ -73,6 +83,10 @@ class TransfersTest {
     private final Path tree;
     private final Path file;
     private final Path cache;
+
+    private interface FileChange {
+        void apply() throws IOException;
+    }
 
     TransfersTest(@TempDir Path tree, @TempDir Path cache) throws IOException {
         this.cache = cache;
@@ -134,6 +148,55 @@ class TransfersTest {
 
         assertThat(objects).containsExactly(Map.entry("key", "new"));
         assertThat(tree).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMoveKeepsAWriteThatFollowsTheUpload(boolean isNameTaken) throws IOException {
+        Files.writeString(file, "old");
+        // The upload of such an object is followed by a read, just before the deletion.
+        isEncrypted.set(true);
+        try (FileChannel writer = FileChannel.open(file, WRITE)) {
+            atRead.set(() -> {
+                writer.write(UTF_8.encode("newer"));
+                if (isNameTaken) {
+                    Files.writeString(file, "other");
+                }
+            });
+
+            new Moves(transfers).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
+        }
+
+        List<TransferItem> left = items(new Local(tree));
+        assertThat(left).hasSize(isNameTaken ? 2 : 1);
+        assertThat(file).hasContent(isNameTaken ? "other" : "newer");
+        assertThat(tree.resolve(left.getLast().name())).hasContent("newer");
+        assertThat(errors.toString()).contains("changed during the move", left.getLast().name());
+        assertThat(progress.outcome().copied()).isZero();
+    }
+
+    @Test
+    void aMoveKeepsAFileThatIsCreatedJustBeforeTheDeletion() throws IOException {
+        Files.writeString(file, "old");
+        isEncrypted.set(true);
+        atRead.set(() -> Files.writeString(file, "new"));
+
+        new Moves(transfers).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
+
+        assertThat(objects).containsExactly(Map.entry("key", "old"));
+        assertThat(items(new Local(tree))).hasSize(1);
+        assertThat(file).hasContent("new");
+    }
+
+    @Test
+    void aLongNameAndARelativeLinkAreMoved() throws IOException {
+        Path target = Files.writeString(cache.resolve("target"), "1");
+        Files.createSymbolicLink(tree.resolve("n".repeat(255)), tree.relativize(target));
+
+        new Moves(transfers).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
+
+        assertThat(tree).isEmptyDirectory();
+        assertThat(target).hasContent("1");
     }
 
     @Test
@@ -291,8 +354,8 @@ class TransfersTest {
         annotations.put("a/k", "text");
         deniesAnnotating.set(true);
         for (int run = 0; run < 2; run++) {
-            Mirror mirror = new Mirror(transfers, source, target, cache, Instant.now());
-            assertThat(mirror.apply(mirror.plan().copies(), List.of(), progress)).isFalse();
+            Mirror mirror = new Mirror(transfers, source, target, cache, Instant.now(), false);
+            assertThat(mirror.apply(mirror.plan().withoutSurplus(), progress)).isFalse();
             mirror.save();
             assertThat(objects).containsEntry("b/k", "1");
         }
@@ -304,6 +367,26 @@ class TransfersTest {
     }
 
     @Test
+    void aKilledMirrorLeavesNoRecordOfTheCopyThatItReplaced() throws IOException {
+        Remote source = new Remote("bucket", "a");
+        Remote target = new Remote("bucket", "b");
+        objects.put("a/k", "1");
+        annotations.put("a/k", "text");
+        assertThat(mirror(source, target)).isOne();
+        objects.remove("b/k");
+        annotations.remove("b/k");
+
+        deniesAnnotating.set(true);
+        Mirror killed = new Mirror(transfers, source, target, cache, Instant.now(), false);
+        assertThat(killed.apply(killed.plan(), progress)).isFalse();
+        assertThat(objects).containsEntry("b/k", "1");
+
+        deniesAnnotating.set(false);
+        assertThat(mirror(source, target)).isOne();
+        assertThat(annotations).containsEntry("b/k", "text");
+    }
+
+    @Test
     void aMirrorAcceptsAnUnreadableCopyUnlessItNeedsAnnotations() throws IOException {
         Remote source = new Remote("bucket", "a");
         Remote target = new Remote("bucket", "b");
@@ -311,8 +394,45 @@ class TransfersTest {
         unreadableKey.set("b/k");
         assertThat(plan(source, target).copies()).isEmpty();
 
+        assertThat(new Mirror(transfers, source, target, cache, Instant.now(), true).plan().copies())
+                .as("a run that verifies")
+                .hasSize(1);
+
         annotations.put("a/k", "text");
         assertThat(plan(source, target).copies()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void verifyingCopiesAddedChangedAndRemovedAttributes(boolean isTag) throws IOException {
+        Map<String, String> values = isTag ? tags : annotations;
+        Remote source = new Remote("bucket", "a");
+        Remote target = new Remote("bucket", "b");
+        objects.put("a/k", "1");
+        assertThat(mirror(source, target)).isOne();
+
+        for (String value : List.of("added", "changed", "")) {
+            values.compute("a/k", (_, _) -> value.isEmpty() ? null : value);
+            verifies.set(false);
+            assertUnchanged(source, target);
+
+            verifies.set(true);
+            assertThat(mirror(source, target)).as(value).isOne();
+            assertThat(values.getOrDefault("b/k", "")).isEqualTo(value);
+            assertThat(mirror(source, target)).isZero();
+        }
+    }
+
+    @Test
+    void verifyingComparesARecordedFileAgain() throws IOException {
+        etags.set(_ -> "1");
+        Files.writeString(file, "1");
+        assertThat(mirror(new Local(tree), BUCKET)).isOne();
+        objects.put("key", "2");
+        assertUnchanged(new Local(tree), BUCKET);
+
+        verifies.set(true);
+        assertThat(mirror(new Local(tree), BUCKET)).isOne();
     }
 
     @Test
@@ -322,12 +442,33 @@ class TransfersTest {
         Instant now = FileStamp.read(Files.writeString(file, "1")).changed().toInstant();
 
         for (int run = 0; run < 2; run++) {
-            Mirror mirror = new Mirror(transfers, new Local(tree), BUCKET, cache, now);
+            Mirror mirror = new Mirror(transfers, new Local(tree), BUCKET, cache, now, false);
             assertThat(mirror.plan().copies()).isEmpty();
             mirror.save();
         }
 
         assertThat(objectRequests).containsExactly("GET", "GET");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMirrorFindsAWriteToAMappedPageThatWasDirty(boolean isPresent) throws IOException {
+        assumeThat(Files.getFileStore(tree).type()).isNotEqualTo("tmpfs");
+        if (isPresent) {
+            objects.put("key", "1");
+        }
+        try (FileChannel channel = FileChannel.open(Files.writeString(file, "0"), READ, WRITE)) {
+            MappedByteBuffer page = channel.map(FileChannel.MapMode.READ_WRITE, 0, 1);
+            page.put(0, (byte) '1');
+            // The next write may fall into the same tick of the clock.
+            Files.setLastModifiedTime(file, FileTime.fromMillis(1));
+            assertThat(mirror(new Local(tree), BUCKET)).isEqualTo(isPresent ? 0 : 1);
+
+            page.put(0, (byte) '2');
+
+            assertThat(mirror(new Local(tree), BUCKET)).isOne();
+            assertThat(objects).containsEntry("key", "2");
+        }
     }
 
     @Test
@@ -397,31 +538,49 @@ class TransfersTest {
                 Files.writeString(Files.createDirectory(tree.resolve("x")).resolve(".a.part"), "2");
         Path partial = Files.writeString(tree.resolve("." + UUID.randomUUID() + ".part"), "3");
         Mirror mirror =
-                new Mirror(transfers, BUCKET, new Local(tree), cache, Instant.now().plusSeconds(1));
+                new Mirror(
+                        transfers,
+                        BUCKET,
+                        new Local(tree),
+                        cache,
+                        Instant.now().plusSeconds(1),
+                        false);
 
-        assertThat(mirror.apply(mirror.plan().copies(), List.of(), progress)).isFalse();
+        assertThat(mirror.apply(mirror.plan().withoutSurplus(), progress)).isFalse();
 
         assertThat(kept).hasContent("2");
         assertThat(partial).doesNotExist();
     }
 
     @Test
+    void aKilledDownloadBehindALinkIsRemoved(@TempDir Path outside) throws IOException {
+        objects.put("link/x", "1");
+        Files.createSymbolicLink(tree.resolve("link"), outside);
+        Path partial = Files.createFile(outside.resolve("." + UUID.randomUUID() + ".part"));
+
+        assertThat(mirror(BUCKET, new Local(tree))).isOne();
+
+        assertThat(partial).doesNotExist();
+        assertThat(outside.resolve("x")).hasContent("1");
+    }
+
+    @Test
     void nothingIsDeletedAfterAFailedCopy() throws IOException {
         objects.put("key/below", "1");
         Files.createSymbolicLink(file, Path.of("unmounted"));
-        Mirror mirror = new Mirror(transfers, new Local(tree), BUCKET, cache, Instant.now());
+        Mirror mirror = new Mirror(transfers, new Local(tree), BUCKET, cache, Instant.now(), false);
         MirrorPlan plan = mirror.plan();
 
-        assertThat(mirror.apply(plan.copies(), plan.surplus(), progress)).isFalse();
+        assertThat(mirror.apply(plan, progress)).isFalse();
         assertThat(objects).containsOnlyKeys("key/below");
     }
 
     /** Mirrors with deletion, long after the last change, and returns the number of copies. */
     private int mirror(TransferLocation source, TransferLocation target) throws IOException {
         Instant later = Instant.now().plusSeconds(3_600);
-        Mirror mirror = new Mirror(transfers, source, target, cache, later);
+        Mirror mirror = new Mirror(transfers, source, target, cache, later, verifies.get());
         MirrorPlan plan = mirror.plan();
-        assertThat(mirror.apply(plan.copies(), plan.surplus(), progress))
+        assertThat(mirror.apply(plan, progress))
                 .as(errors::toString)
                 .isTrue();
         mirror.save();
@@ -436,7 +595,7 @@ class TransfersTest {
     }
 
     private MirrorPlan plan(TransferLocation source, TransferLocation target) throws IOException {
-        return new Mirror(transfers, source, target, cache, Instant.now()).plan();
+        return new Mirror(transfers, source, target, cache, Instant.now(), false).plan();
     }
 
     private String etag(String key) {
@@ -482,10 +641,16 @@ class TransfersTest {
             }
             if (!key.isEmpty()) {
                 objectRequests.add(method);
+                if (method.equals("GET")) {
+                    atRead.get().apply();
+                }
             }
             if (exchange.getRequestHeaders().getFirst("x-amz-copy-source") instanceof String from) {
                 objects.put(key, objects.getOrDefault(from.replaceFirst("^/?bucket/", ""), ""));
                 response = "<Copied><ETag>%s</ETag></Copied>".formatted(etag(key));
+                String tagging = exchange.getRequestHeaders().getFirst("x-amz-tagging");
+                tags.compute(key, (_, _) -> tagging == null ? null : tagging.replace("t=", ""));
+                annotations.remove(key);
             } else if (annotates) {
                 annotations.put(key, body);
             } else if (query.contains("annotationName")) {
@@ -493,7 +658,7 @@ class TransfersTest {
             } else if (query.startsWith("annotation")) {
                 response = annotations.containsKey(key) ? ANNOTATED : "<AnnotationList/>";
             } else if (query.startsWith("tagging")) {
-                response = "";
+                response = tags.containsKey(key) ? TAGGED.formatted(tags.get(key)) : "";
             }
             var headers = exchange.getResponseHeaders();
             if (!query.startsWith("annotation")) {
