@@ -76,28 +76,6 @@ public sealed interface ObjectCommand {
             annotations = List.copyOf(annotations);
         }
 
-        /** Creates the command without an origin. */
-        public CommitObject(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                ObjectVersion version,
-                WriteCondition condition,
-                WriteMethod method,
-                long restoredFromMs,
-                List<Annotation> annotations) {
-            this(
-                    commandId,
-                    bucket,
-                    key,
-                    version,
-                    condition,
-                    method,
-                    restoredFromMs,
-                    annotations,
-                    RequestOrigin.UNKNOWN);
-        }
-
         /** Returns a plain put: it has no annotations and no origin, and restores nothing. */
         public static CommitObject withoutAnnotations(
                 CommandId commandId,
@@ -106,7 +84,15 @@ public sealed interface ObjectCommand {
                 ObjectVersion version,
                 WriteCondition condition) {
             return new CommitObject(
-                    commandId, bucket, key, version, condition, WriteMethod.PUT, 0, List.of());
+                    commandId,
+                    bucket,
+                    key,
+                    version,
+                    condition,
+                    WriteMethod.PUT,
+                    0,
+                    List.of(),
+                    RequestOrigin.UNKNOWN);
         }
 
         public CommitObject withVersion(ObjectVersion other) {

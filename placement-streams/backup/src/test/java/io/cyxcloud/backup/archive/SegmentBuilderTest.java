@@ -101,8 +101,8 @@ class SegmentBuilderTest {
                                     new WriteCondition.Always(),
                                     WriteMethod.PUT,
                                     0,
-                                    List.of())
-                            .withOrigin(request));
+                                    List.of(),
+                                    request));
             add(
                     Topics.OBJECT_EVENTS,
                     hash,

@@ -234,7 +234,8 @@ public final class PointInTimeRestore {
                 point.timeMs(),
                 annotations.stream()
                         .map(one -> one.withBody(one.body().withLease(leaseEndMs)))
-                        .toList());
+                        .toList(),
+                origin);
     }
 
     private RestoreStep apply(KeyChange change, ObjectCommand.ForKey command) {

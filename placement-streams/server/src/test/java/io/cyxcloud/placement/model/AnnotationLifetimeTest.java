@@ -209,7 +209,8 @@ final class AnnotationLifetimeTest {
                         new Always(),
                         WriteMethod.COPY,
                         0,
-                        List.of(annotation("a", text)));
+                        List.of(annotation("a", text)),
+                        RequestOrigin.UNKNOWN);
 
         assertThat(List.of(put("a", text), at.metadata.execute(commit)))
                 .extracting(reply -> ((ObjectRejected) reply).reason())

@@ -16,6 +16,7 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteMethod;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
@@ -183,7 +184,8 @@ final class HistoryTrimTest {
                         new Always(),
                         WriteMethod.PUT,
                         asOfMs,
-                        List.of()),
+                        List.of(),
+                        RequestOrigin.UNKNOWN),
                 ++nowMs);
     }
 

@@ -220,7 +220,8 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                         new Always(),
                         WriteMethod.PUT,
                         restoredFromMs,
-                        List.of()));
+                        List.of(),
+                        RequestOrigin.UNKNOWN));
     }
 
     void delete(String key) {

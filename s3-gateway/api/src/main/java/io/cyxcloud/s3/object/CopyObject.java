@@ -11,6 +11,7 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.object.WriteMethod;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.s3.body.DigestingSource;
@@ -192,7 +193,8 @@ public final class CopyObject implements OperationHandler {
                         condition,
                         WriteMethod.COPY,
                         0,
-                        annotations));
+                        annotations,
+                        RequestOrigin.UNKNOWN));
     }
 
     private static Reply result(

@@ -10,6 +10,7 @@ import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.object.WriteMethod;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.s3.body.RequestBody;
 import io.cyxcloud.s3.body.Upload;
@@ -83,7 +84,8 @@ public final class PutObject implements OperationHandler {
                                         condition,
                                         method(call),
                                         0,
-                                        List.of())));
+                                        List.of(),
+                                        RequestOrigin.UNKNOWN)));
         Map<String, String> headers = checksumHeaders(digests.checksums());
         headers.put("ETag", "\"" + written.etag() + "\"");
         headers.putAll(key.responseHeaders());

@@ -257,7 +257,8 @@ class ErasureDeciderTest {
                         new Always(),
                         WriteMethod.PUT,
                         restoredMs,
-                        List.of()),
+                        List.of(),
+                        RequestOrigin.UNKNOWN),
                 LOG_MS);
     }
 }

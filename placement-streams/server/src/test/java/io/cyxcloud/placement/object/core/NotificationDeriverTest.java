@@ -86,7 +86,8 @@ class NotificationDeriverTest {
                 new Always(),
                 method,
                 0,
-                List.of());
+                List.of(),
+                RequestOrigin.UNKNOWN);
     }
 
     private static DeleteObject delete(long number, @Nullable VersionName version) {
@@ -345,7 +346,8 @@ class NotificationDeriverTest {
                                         new Always(),
                                         WriteMethod.COPY,
                                         0,
-                                        List.of(named.apply(2)))))
+                                        List.of(named.apply(2)),
+                                        RequestOrigin.UNKNOWN)))
                 .isEmpty();
         assertThat(when(delete))
                 .singleElement()
