@@ -140,10 +140,15 @@ final class Purge implements AutoCloseable {
     private Optional<String> replaceLog(CheckpointLeader leader)
             throws IOException, InterruptedException {
         close();
-        progress.accept("two new checkpoints, and the truncation of the log");
         SegmentRemoval removal = new SegmentRemoval(context);
         segments = removal;
         try {
+            List<Integer> lagging = removal.laggingBrokers();
+            if (!lagging.isEmpty()) {
+                close();
+                return Optional.of("the log replicas of brokers " + lagging + " to be in sync");
+            }
+            progress.accept("two new checkpoints, and the truncation of the log");
             removal.truncate(leader);
             storeRequestOffset = PurgeContext.append(context.log(), new StorePurgeRequested());
         } catch (IOException | RuntimeException e) {

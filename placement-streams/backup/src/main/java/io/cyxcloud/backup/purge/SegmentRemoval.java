@@ -24,6 +24,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.config.ConfigResource;
@@ -86,6 +87,20 @@ final class SegmentRemoval implements AutoCloseable {
     SegmentRemoval(PurgeContext context) {
         this.context = context;
         this.admin = Admin.create(context.kafka().with(Map.of()));
+    }
+
+    /**
+     * Returns the brokers that must catch up before {@link #truncate}. A replica that is behind
+     * misses the roll, and later fetches records that its initial size does not cover.
+     */
+    List<Integer> laggingBrokers() throws InterruptedException {
+        return AdminFutures.get(admin.describeTopics(topics).allTopicNames()).values().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .flatMap(one -> one.replicas().stream().filter(node -> !one.isr().contains(node)))
+                .map(Node::id)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /**
