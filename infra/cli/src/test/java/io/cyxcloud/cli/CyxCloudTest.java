@@ -141,6 +141,12 @@ class CyxCloudTest {
     }
 
     @Test
+    void serverGivesUpTheBackupOnlyWithAnAcceptedLoss() {
+        assertThat(run("server", "--resume=m2", "--without-backup", "disk")).isEqualTo(1);
+        assertThat(err.toString()).contains("--without-backup needs --accept-loss");
+    }
+
+    @Test
     void rejectsOptionsThatContradictEachOther() {
         assertThat(
                         List.of(

@@ -14,7 +14,7 @@ import io.cyxcloud.runtime.process.ShutdownSignal;
 import io.cyxcloud.server.machine.Machine;
 import io.cyxcloud.server.machine.MachineOptions;
 import io.cyxcloud.server.machine.ServerEnvironment;
-import io.cyxcloud.tools.restore.LogRecovery;
+import io.cyxcloud.tools.restore.ResumeCheck;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -107,10 +107,19 @@ public final class ServerCommand implements Callable<Integer> {
             description = "With --resume: lose any writes that only the lost log replicas had.")
     private boolean acceptsLoss;
 
+    @Option(
+            names = "--without-backup",
+            description =
+                    "With --accept-loss: also lose any writes that only the log's backup has, if it cannot be read.")
+    private boolean isWithoutBackup;
+
     @Mixin private ConfigOptions config = new ConfigOptions();
 
     @Override
     public Integer call() throws Exception {
+        if (isWithoutBackup && !acceptsLoss) {
+            throw new OperatorException("--without-backup needs --accept-loss");
+        }
         LogSetup.toConsole();
         return serve(
                 new MachineOptions(
@@ -120,20 +129,18 @@ public final class ServerCommand implements Callable<Integer> {
                         join == null ? ServerEnvironment.joinToken(System.getenv()) : join,
                         resume,
                         acceptsLoss,
-                        System.getenv()));
+                        System.getenv()),
+                isWithoutBackup);
     }
 
     /** Runs a machine until the process is asked to stop, and returns the exit code. */
-    static int serve(MachineOptions options) throws Exception {
+    static int serve(MachineOptions options, boolean isWithoutBackup) throws Exception {
         ShutdownSignal stop = ShutdownSignal.install();
         try (Machine machine = Machine.open(options, ServerCommand::print, stop::fail)) {
             List<Disk> survivors = machine.survivorsOfLoss();
             if (!survivors.isEmpty()) {
-                LogRecovery.requireUnneeded(
-                        machine.operatorConfig().load(),
-                        survivors,
-                        options.resume(),
-                        ServerCommand::print);
+                new ResumeCheck(survivors, options.resume(), isWithoutBackup, ServerCommand::print)
+                        .run(machine.operatorConfig().load());
             }
             try {
                 run(machine, stop);

@@ -143,34 +143,6 @@ public final class LogRecovery {
     }
 
     /**
-     * Keeps {@code server --resume --accept-loss} from discarding records that a recovery would
-     * keep. A backup that cannot be restored from these disks is reported, and is no obstacle.
-     *
-     * @param survivors the disks of the stopped server
-     * @param lost the argument of {@code --resume}
-     * @throws OperatorException if the backup is ahead of their replicas
-     */
-    public static void requireUnneeded(
-            CyxConfig config, List<Disk> survivors, String lost, Consumer<String> progress)
-            throws IOException {
-        RestorePlan plan;
-        try (NodeBackup backup = backupOn(config, survivors, false, progress)) {
-            plan = RestorePlanner.choose(backup, null, progress);
-        } catch (IOException | OperatorException e) {
-            progress.accept("The log's backup cannot be used: " + e.getMessage());
-            return;
-        }
-        List<Path> replicas = survivors.stream().map(Disk::log).toList();
-        replayJournals(replicas);
-        if (new ReplicaTail(plan, replicas).isBehindBackup()) {
-            List<String> roots = survivors.stream().map(disk -> disk.root().toString()).toList();
-            throw new OperatorException(
-                    "cannot resume: the backup has records that the surviving log replica lacks. To keep both, run 'cyxcloud recover --damaged --lost %s %s'"
-                            .formatted(lost, String.join(" ", roots)));
-        }
-    }
-
-    /**
      * Rejects a plan that rests on a guess, because the recovered cluster deletes the disks' backup
      * and the shards that the restored log does not know.
      *

@@ -1,15 +1,19 @@
 package io.cyxcloud.tools.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.backup.format.DirectoryBackupStore;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.SampleExport;
 import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.backup.restore.RestorePlanner;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.log.TopicDefinition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -118,6 +122,55 @@ class ReplicaTailTest {
 
         assertThat(read().describe()).last().asString().startsWith("no record is missing");
         assertThat(later).containsExactly("4@4", "7@7");
+    }
+
+    @Test
+    void aResumeNeverDiscardsRecordsThatItCanReadInTheBackup() throws IOException {
+        replica(LOG, batch(0));
+        var _ = read();
+        addDamagedStep();
+
+        assertThatThrownBy(() -> resume(true)).hasMessageContaining("the backup has records");
+
+        replica(LOG, batch(0), batch(1));
+        assertResumeNeedsConsent(StepManifest.manifestName(2));
+    }
+
+    @Test
+    void aResumeNeedsConsentUntilItHasReadTheBackupOfItsLog() throws IOException {
+        replica(new LogId(1, "later"), batch(0), batch(1));
+        assertResumeNeedsConsent("there is no log");
+
+        var _ = read();
+        assertResumeNeedsConsent("is not that of these replicas");
+
+        replica(LOG, batch(0), batch(1));
+        assertThat(resume(false)).noneMatch(line -> line.contains("Giving up"));
+    }
+
+    @Test
+    void aResumeNeedsConsentIfTheDisksCannotBeRead() {
+        CyxConfig config = new ConfigLoader().load();
+
+        assertThatThrownBy(() -> new ResumeCheck(List.of(), "m2", false, _ -> {}).run(config))
+                .hasMessageContainingAll("no shard directory", "--without-backup");
+    }
+
+    private void assertResumeNeedsConsent(String reason) {
+        assertThatThrownBy(() -> resume(false))
+                .hasMessageContainingAll(reason, "recover --damaged --lost m2", "--without-backup");
+        assertThat(resume(true).getLast()).contains("Giving up", reason);
+    }
+
+    private List<String> resume(boolean isWithoutBackup) {
+        List<String> lines = new ArrayList<>();
+        new ResumeCheck(List.of(), "m2", isWithoutBackup, lines::add)
+                .compare(new DirectoryBackupStore(directory), replicas);
+        return lines;
+    }
+
+    private void addDamagedStep() throws IOException {
+        var _ = backup().files().create("steps/" + StepManifest.manifestName(2), new byte[9]);
     }
 
     private LogBackup backup() {
