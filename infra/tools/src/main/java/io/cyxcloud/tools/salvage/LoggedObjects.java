@@ -60,6 +60,7 @@ final class LoggedObjects implements AutoCloseable {
     private final Path directory;
     private final StandaloneRocksStore bytes; // Keyed by wrapped data key, which is unique.
     private boolean hasFailed;
+    private int unreadableCount;
 
     private LoggedObjects() throws IOException {
         Path created = Files.createTempDirectory("cyxcloud-salvage-log");
@@ -72,7 +73,10 @@ final class LoggedObjects implements AutoCloseable {
     static LoggedObjects read(BackupStore backup, Consumer<String> progress) throws IOException {
         LoggedObjects read = new LoggedObjects();
         try {
-            if (isAbsent(backup)) {
+            // Files with too few shards have no names, so a listing omits them.
+            read.unreadableCount =
+                    backup instanceof NodeFiles files ? files.unreadableCount("logs/") : 0;
+            if (read.unreadableCount == 0 && LogBackup.logs(backup).isEmpty()) {
                 progress.accept("the disks hold no backup of the log. " + WITHOUT_BACKUP);
                 return read;
             }
@@ -84,6 +88,10 @@ final class LoggedObjects implements AutoCloseable {
                             .formatted(end));
             if (plan.loss() != null) {
                 read.fail("after %s: %s".formatted(end, plan.loss()), progress);
+            } else if (read.unreadableCount > 0) {
+                progress.accept(
+                        "%d files of the log's backup have too few shards. They are unfinished writes, or else changes after %s"
+                                .formatted(read.unreadableCount, end));
             }
             return read;
         } catch (IOException | RuntimeException e) {
@@ -94,12 +102,6 @@ final class LoggedObjects implements AutoCloseable {
         }
     }
 
-    /** Files with too few shards have no names, so a listing omits them. */
-    private static boolean isAbsent(BackupStore backup) throws IOException {
-        return LogBackup.logs(backup).isEmpty()
-                && !(backup instanceof NodeFiles files && files.unreadableCount("logs/") > 0);
-    }
-
     private void fail(String reason, Consumer<String> progress) {
         hasFailed = true;
         progress.accept("cannot read the log's backup (%s). %s".formatted(reason, WITHOUT_BACKUP));
@@ -108,6 +110,11 @@ final class LoggedObjects implements AutoCloseable {
     /** Returns whether there is a backup, and all or part of it could not be read. */
     boolean hasFailed() {
         return hasFailed;
+    }
+
+    /** Returns the number of files with too few shards, which may be the backup's latest steps. */
+    int unreadableCount() {
+        return unreadableCount;
     }
 
     /** Returns the existing inline versions, without their bytes. */

@@ -134,8 +134,8 @@ public final class Salvage implements AutoCloseable {
             target.begin(buckets);
             restore(objects, logged, target);
             return new SalvageReport(
-                    scanner.streamCount(),
-                    scanner.unlabelledCount(),
+                    scanner.streamCount() + logged.unreadableCount(),
+                    scanner.unlabelledCount() + logged.unreadableCount(),
                     scanner.incompleteCount(),
                     small.size(),
                     objects.size(),

@@ -2,19 +2,52 @@ package io.cyxcloud.tools.salvage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.backup.files.MemoryNodes;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.DirectoryBackupStore;
 import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.format.SampleExport;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.format.core.StepManifest;
+import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.log.LoggedHeader;
+import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.ObjectIdentity;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.KeyRing;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LoggedObjectsTest {
+    private static final String STEPS = "logs/" + new LogId(0, "a") + "/steps/";
+    private static final String LAST_MANIFEST = STEPS + StepManifest.manifestName(2);
+    private static final BucketId BUCKET = new BucketId(new UUID(7, 7));
+    private static final Bytes CIPHERTEXT = Bytes.copyOf(new byte[17]);
+
     private final List<String> lines = new ArrayList<>();
 
     @Test
@@ -35,5 +68,96 @@ class LoggedObjectsTest {
             assertThat(logged.hasFailed()).isTrue();
         }
         assertThat(lines.getLast()).contains("cannot read", "inlineSizeMax", "copies", "Purged");
+    }
+
+    @Test
+    void aDamagedStepIsAFailureButKeepsTheObjectsBeforeIt(@TempDir Path directory)
+            throws IOException {
+        BackupStore store = twoSteps(directory);
+        try (var logged = LoggedObjects.read(store, lines::add)) {
+            assertThat(keys(logged)).containsExactly("first", "second");
+            assertThat(logged.hasFailed()).isFalse();
+        }
+        store.delete(LAST_MANIFEST);
+        assertThat(store.create(LAST_MANIFEST, new byte[9])).isTrue();
+
+        try (var logged = LoggedObjects.read(store, lines::add)) {
+            assertThat(keys(logged)).containsExactly("first");
+            Inline body = (Inline) logged.versions().getFirst().body();
+            assertThat(logged.withBytes(body).ciphertext()).isEqualTo(CIPHERTEXT);
+            assertThat(logged.hasFailed()).isTrue();
+        }
+    }
+
+    /** Such a step is not listed, so the steps before it look like a whole backup. */
+    @Test
+    void aLastStepWithTooFewShardsIsCounted(@TempDir Path directory) throws IOException {
+        BackupStore store = twoSteps(directory.resolve("backup"));
+        KeyRing keys = FileKeyProvider.open(directory.resolve("master.key"));
+        MemoryNodes nodes = new MemoryNodes();
+        for (String name : store.list("logs/")) {
+            byte[] content = store.find(name).orElseThrow();
+            StreamId stream = nodes.write(keys, name, StorageClass.STANDARD, content);
+            nodes.lose(stream, name.equals(LAST_MANIFEST) ? 5 : 4); // of 10+4
+        }
+
+        try (var logged = LoggedObjects.read(nodes.files(keys), lines::add)) {
+            assertThat(keys(logged)).containsExactly("first");
+            assertThat(logged.unreadableCount()).isOne();
+        }
+        assertThat(lines.getLast()).contains("too few shards");
+    }
+
+    private static List<String> keys(LoggedObjects logged) {
+        return logged.versions().stream().map(one -> one.origin().key()).toList();
+    }
+
+    /** Returns a backup that has one inline object in each step. */
+    private static BackupStore twoSteps(Path directory) throws IOException {
+        BackupStore store = new DirectoryBackupStore(directory);
+        var create = new CreateBucket(new CommandId(new UUID(1, 0)), "b", BUCKET, "owner", "", 1);
+        SampleExport steps = new SampleExport(store.under(STEPS));
+        var _ =
+                steps.add(
+                        1,
+                        true,
+                        List.of(
+                                new LoggedRecord(
+                                        Topics.PLACEMENTS.baseName(), 0, 0, 1, null, null, List.of()),
+                                logged(Topics.BUCKET_COMMANDS, 0, create),
+                                put(0, "first")));
+        var _ = steps.add(2, true, List.of(put(1, "second")));
+        return store;
+    }
+
+    private static LoggedRecord put(int offset, String key) {
+        UUID id = new UUID(2, offset);
+        Bytes wrapped = Bytes.copyOf(ByteBuffer.allocate(60).putInt(offset).array());
+        var dataKey = new WrappedKey("file-0123456789abcdef", wrapped, Bytes.copyOf(new byte[8]));
+        var version =
+                new ObjectVersion(
+                        new ObjectIdentity(new VersionId(id), 1),
+                        ObjectContent.withoutParts(
+                                "etag", Map.of(), new Inline(dataKey, CIPHERTEXT, 1)),
+                        ObjectAttributes.DEFAULT);
+        return logged(
+                Topics.OBJECT_COMMANDS,
+                offset,
+                CommitObject.withoutAnnotations(
+                        new CommandId(id), BUCKET, key, version, new WriteCondition.Always()));
+    }
+
+    private static <T> LoggedRecord logged(Topic<T> topic, int offset, T command) {
+        byte[] value = AvroCodec.forEvents(topic.valueType()).encode(command);
+        byte[] marker =
+                RecordMarker.of(topic.name(), value).lastHeader(RecordMarker.HEADER).value();
+        return new LoggedRecord(
+                topic.baseName(),
+                0,
+                offset,
+                1,
+                Bytes.copyOf(new byte[1]),
+                Bytes.copyOf(value),
+                List.of(new LoggedHeader(RecordMarker.HEADER, Bytes.copyOf(marker))));
     }
 }

@@ -44,7 +44,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 /** Fourteen storage nodes in memory, which can be down or hold corrupt shards. */
-final class MemoryNodes implements ShardInventory, ShardTransport, ChunkDirectory {
+public final class MemoryNodes implements ShardInventory, ShardTransport, ChunkDirectory {
     private static final int PAGE_SHARDS_MAX = 3;
 
     final List<NodeInfo> nodes = IntStream.range(0, 14).mapToObj(MemoryNodes::node).toList();
@@ -65,7 +65,7 @@ final class MemoryNodes implements ShardInventory, ShardTransport, ChunkDirector
     }
 
     /** Writes a file as {@link ClusterFiles} does. Shard i goes to node i. */
-    StreamId write(KeyRing keys, String name, StorageClass storageClass, byte[] content)
+    public StreamId write(KeyRing keys, String name, StorageClass storageClass, byte[] content)
             throws IOException {
         StreamId stream =
                 FileStreamIds.of(name, storageClass, UUID.randomUUID().getLeastSignificantBits());
@@ -85,10 +85,14 @@ final class MemoryNodes implements ShardInventory, ShardTransport, ChunkDirector
     }
 
     /** Removes the stream's shards from the first nodes. */
-    void lose(StreamId stream, int count) {
+    public void lose(StreamId stream, int count) {
         for (int node = 0; node < count; node++) {
             shards(node).keySet().removeIf(shard -> shard.chunk().stream().equals(stream));
         }
+    }
+
+    public NodeFiles files(KeyRing keys) {
+        return new NodeFiles(this, keys);
     }
 
     @Override
