@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -48,22 +49,15 @@ public final class LogDelivery implements AutoCloseable {
      */
     private record BatchKey(BucketLog log, @Nullable LocalDate day) {}
 
-    private final AccessLogObjectWriter objects;
-    private final Duration flushInterval;
-    private final RecordDecoder<AccessRecord> decoder = RecordDecoder.lenient(Topics.ACCESS_LOG);
+    /** Writes as {@link AccessLogObjectWriter#write} does. */
+    interface Writer {
+        void write(BucketLog log, @Nullable LocalDate day, byte[] lines) throws IOException;
+    }
 
     private final ConsumerLoop loop;
 
-    // Accessed only by the delivery thread.
-    private final Map<String, Optional<BucketLog>> buckets = new HashMap<>();
-    private final Map<BatchKey, ByteArrayOutputStream> lines = new HashMap<>();
-    private long linesBytes;
-
     /** Starts the delivery thread. */
     public LogDelivery(KafkaAccess kafka, AccessLogObjectWriter objects, Duration flushInterval) {
-
-        this.objects = objects;
-        this.flushInterval = flushInterval;
         // After a recovery the group has no offsets, and must not deliver the archive again.
         this.loop =
                 ConsumerLoop.history(
@@ -72,7 +66,12 @@ public final class LogDelivery implements AutoCloseable {
                         kafka,
                         GROUP,
                         ConsumerLoop.Start.KAFKA,
-                        Batcher::new);
+                        consumer ->
+                                new Batcher(
+                                        consumer,
+                                        name -> Optional.ofNullable(objects.find(name)),
+                                        objects::write,
+                                        flushInterval));
     }
 
     @Override
@@ -80,12 +79,28 @@ public final class LogDelivery implements AutoCloseable {
         loop.close();
     }
 
-    private final class Batcher implements ConsumerLoop.Handler {
+    /** Buffers the lines of one consumer. Confined to the delivery thread. */
+    static final class Batcher implements ConsumerLoop.Handler {
         private final Consumer<?, ?> consumer;
+        private final Function<String, Optional<BucketLog>> logs;
+        private final Writer writer;
+        private final Duration flushInterval;
+        private final RecordDecoder<AccessRecord> decoder =
+                RecordDecoder.lenient(Topics.ACCESS_LOG);
+        private final Map<String, Optional<BucketLog>> buckets = new HashMap<>();
+        private final Map<BatchKey, ByteArrayOutputStream> lines = new HashMap<>();
+        private long linesBytes;
         private long flushedNs = System.nanoTime();
 
-        Batcher(Consumer<?, ?> consumer) {
+        Batcher(
+                Consumer<?, ?> consumer,
+                Function<String, Optional<BucketLog>> logs,
+                Writer writer,
+                Duration flushInterval) {
             this.consumer = consumer;
+            this.logs = logs;
+            this.writer = writer;
+            this.flushInterval = flushInterval;
         }
 
         @Override
@@ -93,9 +108,9 @@ public final class LogDelivery implements AutoCloseable {
             // A logging change acknowledged before a request must apply to that request's record.
             buckets.clear();
             for (ConsumerRecord<byte[], byte[]> record : records) {
-                decoder.read(record).ifPresent(LogDelivery.this::add);
+                decoder.read(record).ifPresent(this::add);
             }
-            if (System.nanoTime() - flushedNs > flushInterval.toNanos()
+            if (System.nanoTime() - flushedNs >= flushInterval.toNanos()
                     || linesBytes > LINES_BYTES_MAX) {
                 flush();
                 if (lines.isEmpty()) {
@@ -108,56 +123,51 @@ public final class LogDelivery implements AutoCloseable {
         /** Discards unwritten lines, because the next owner reads them again. */
         @Override
         public void onRevoked() {
-            discardBuffered();
+            buckets.clear();
+            lines.clear();
+            linesBytes = 0;
         }
-    }
 
-    private void add(AccessRecord request) {
-        if (request.bucket().isEmpty()) {
-            return;
-        }
-        if (buckets.size() >= BUCKETS_MAX) {
-            buckets.clear(); // bounds the cache, since clients can send arbitrary bucket names
-        }
-        buckets.computeIfAbsent(request.bucket(), name -> Optional.ofNullable(objects.find(name)))
-                .ifPresent(log -> {
-                    byte[] line = log.line(request).getBytes(StandardCharsets.UTF_8);
-                    lines.computeIfAbsent(
-                                    new BatchKey(log, log.day(request)),
-                                    _ -> new ByteArrayOutputStream())
-                            .writeBytes(line);
-                    linesBytes += line.length;
-                });
-    }
-
-    /** Writes the buffered lines, and keeps those that must be tried again. */
-    private void flush() throws IOException {
-        long keptBytes = 0;
-        for (BatchKey key : List.copyOf(lines.keySet())) {
-            ByteArrayOutputStream batch = Objects.requireNonNull(lines.remove(key));
-            try {
-                objects.write(key.log(), key.day(), batch.toByteArray());
-            } catch (S3Exception e) {
-                boolean retries =
-                        e.error().isTransient() && keptBytes + batch.size() <= KEPT_BYTES_MAX;
-                if (retries) {
-                    lines.put(key, batch);
-                    keptBytes += batch.size();
-                }
-                LOG.warn(
-                        "target bucket {} rejected an access log object, which is {}: {}",
-                        key.log().target().bucket(),
-                        retries ? "tried again later" : "lost",
-                        e.getMessage());
+        private void add(AccessRecord request) {
+            if (request.bucket().isEmpty()) {
+                return;
             }
+            if (buckets.size() >= BUCKETS_MAX) {
+                buckets.clear(); // bounds the cache, since clients can send arbitrary bucket names
+            }
+            buckets.computeIfAbsent(request.bucket(), logs)
+                    .ifPresent(log -> {
+                        byte[] line = log.line(request).getBytes(StandardCharsets.UTF_8);
+                        lines.computeIfAbsent(
+                                        new BatchKey(log, log.day(request)),
+                                        _ -> new ByteArrayOutputStream())
+                                .writeBytes(line);
+                        linesBytes += line.length;
+                    });
         }
-        linesBytes = keptBytes;
-    }
 
-    /** Discards the buffered lines and the cached logging settings. */
-    private void discardBuffered() {
-        buckets.clear();
-        lines.clear();
-        linesBytes = 0;
+        /** Writes the buffered lines, and keeps those that must be tried again. */
+        private void flush() throws IOException {
+            long keptBytes = 0;
+            for (BatchKey key : List.copyOf(lines.keySet())) {
+                ByteArrayOutputStream batch = Objects.requireNonNull(lines.remove(key));
+                try {
+                    writer.write(key.log(), key.day(), batch.toByteArray());
+                } catch (S3Exception e) {
+                    boolean retries =
+                            e.error().isTransient() && keptBytes + batch.size() <= KEPT_BYTES_MAX;
+                    if (retries) {
+                        lines.put(key, batch);
+                        keptBytes += batch.size();
+                    }
+                    LOG.warn(
+                            "target bucket {} rejected an access log object, which is {}: {}",
+                            key.log().target().bucket(),
+                            retries ? "tried again later" : "lost",
+                            e.getMessage());
+                }
+            }
+            linesBytes = keptBytes;
+        }
     }
 }
