@@ -86,10 +86,13 @@ class JobsIT {
     private static final int BYTE_RATE = 256 << 10;
     private static final String PACK_NOW = "ingest.packAfter=0s";
     private static final String UNFIT_CLASS = "gateway.storageClasses=GLACIER=GEO";
+    private static final String LAST_REPORT = "after-pause";
     private static final String SECRET = "a-chosen-secret";
 
     private final CloseableStack opened = new CloseableStack();
     private final Map<JobKind, String> ids = new EnumMap<>(JobKind.class);
+    private final Map<JobKind, JobRow> atPause = new EnumMap<>(JobKind.class);
+    private final Map<JobKind, JobRow> atWaking = new EnumMap<>(JobKind.class);
     private SeparateRoles cluster;
     private AdminSession own;
     private AdminSession other;
@@ -137,7 +140,8 @@ class JobsIT {
         former = cluster.startProcess("worker-2", PACK_NOW, UNFIT_CLASS);
         awaitOwner("worker-2#");
         Shell.signal("STOP", former.handle());
-        interruptShortSteps("after-pause");
+        Stream.of(JobKind.values()).forEach(kind -> atPause.put(kind, job(kind)));
+        interruptShortSteps(LAST_REPORT);
 
         cluster.startProcess("worker", PACK_NOW);
         Stream.of(JobKind.values())
@@ -148,6 +152,11 @@ class JobsIT {
         }
         for (JobKind kind : JobKind.values()) {
             destination(kind).delete(bucket(kind), KEYS.getLast());
+            atWaking.put(kind, job(kind));
+        }
+        // The owner remembers this report. The former one does not, and would write it again.
+        for (String key : lastReportKeys()) {
+            own.delete(bucket(JobKind.INVENTORY), key);
         }
         Shell.signal("CONT", former.handle());
     }
@@ -161,11 +170,10 @@ class JobsIT {
     @EnumSource
     void finishesAndItsFormerOwnerCannotWrite(JobKind kind) throws Exception {
         former.await(() -> former.output().contains("the job " + id(kind)));
-        assertComplete(kind);
-        assertThat(job(kind).lease().epoch()).isGreaterThanOrEqualTo(3);
-        if (kind != JobKind.PACKING) { // Any worker may take that job for new work.
-            assertThat(job(kind).lease().owner()).doesNotContain("worker-2");
+        if (kind != JobKind.INVENTORY) { // Its last report was deleted.
+            assertComplete(kind);
         }
+        assertTakenOver(kind);
         assertThatThrownBy(() -> destination(kind).get(bucket(kind), KEYS.getLast()))
                 .hasMessageContaining("NoSuchKey");
         switch (kind) {
@@ -217,7 +225,11 @@ class JobsIT {
                             .isEqualTo(KEYS.subList(0, KEYS.size() - 1));
             case PACKING, TRANSITIONS ->
                     assertThat(own.get(bucket(kind), KEYS.getFirst())).isEqualTo(KEYS.getFirst());
-            case INVENTORY -> assertThat(job(kind).progress().problem()).isEmpty();
+            case INVENTORY -> {
+                assertThat(job(kind).progress().problem()).isEmpty();
+                assertThat(reportCount()).isEqualTo(2);
+                assertThat(lastReportKeys()).isEmpty();
+            }
         }
         if (hasRate(kind)) {
             ParallelKeys.forEach(
@@ -394,6 +406,25 @@ class JobsIT {
                                         && job.progress().problem().isEmpty()));
     }
 
+    /** Checks that a job left the paused worker, which has not saved its old lease or cursor. */
+    private void assertTakenOver(JobKind kind) {
+        JobRow before = Objects.requireNonNull(atWaking.get(kind));
+        long formerEpoch = Objects.requireNonNull(atPause.get(kind)).lease().epoch();
+        assertThat(before.lease().epoch()).isGreaterThanOrEqualTo(3).isGreaterThan(formerEpoch);
+        assertThat(before.lease().owner()).doesNotContain("worker-2");
+
+        JobRow after = job(kind);
+        assertThat(after.lease().epoch()).isGreaterThanOrEqualTo(before.lease().epoch());
+        // Any worker may take the packing job for new work, but only in a new epoch.
+        if (kind != JobKind.PACKING || after.lease().epoch() == before.lease().epoch()) {
+            assertThat(after.lease().owner()).doesNotContain("worker-2");
+        }
+        if (kind.isBuiltIn()) {
+            assertThat(BuiltInJob.Position.of(after).count())
+                    .isGreaterThanOrEqualTo(BuiltInJob.Position.of(before).count());
+        }
+    }
+
     private void assertComplete(JobKind kind) throws IOException {
         JobRow job = job(kind);
         long reportCount = kind == JobKind.INVENTORY ? reportCount() : 0;
@@ -433,6 +464,13 @@ class JobsIT {
                 .map(key -> key.split("/", 3)[1])
                 .distinct()
                 .count();
+    }
+
+    private List<String> lastReportKeys() throws IOException {
+        return own.versions(bucket(JobKind.INVENTORY)).stream()
+                .map(ListedKeyVersion::key)
+                .filter(key -> key.contains("/" + LAST_REPORT + "/"))
+                .toList();
     }
 
     private static boolean hasRate(JobKind kind) {
