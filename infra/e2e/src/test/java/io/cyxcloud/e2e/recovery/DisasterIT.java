@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.keys.KeyApi;
+import io.cyxcloud.admin.keys.KeyNeeds;
 import io.cyxcloud.backup.files.NodeFiles;
 import io.cyxcloud.backup.files.OfflineDisks;
 import io.cyxcloud.backup.format.BackupStore;
@@ -14,6 +17,8 @@ import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.backup.restore.RestorePlanner;
 import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.cli.options.AdminJobs;
+import io.cyxcloud.e2e.operations.AdminSession;
 import io.cyxcloud.e2e.support.VerifyRunner;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.integrity.IntegrityState;
@@ -119,6 +124,56 @@ class DisasterIT {
                     .untilAsserted(() ->
                             assertThat(verify.differences())
                                     .allMatch(one -> one.startsWith("shard-uncounted")));
+        }
+    }
+
+    /** The recovered metadata also names the backup files of the lost log. */
+    @Test
+    @Tag("long")
+    void aRecoveredClusterRewrapsItsKeysAndRecoversAgain(@TempDir Path directory) throws Exception {
+        Path scratch = directory.resolve("drill");
+        var _ =
+                Commands.output(
+                        "drill",
+                        "--in=" + scratch,
+                        "--objects=" + OBJECTS,
+                        "--set=disk.capacity=4GiB");
+        List<Disk> disks;
+        try (MachineCluster cluster = start(scratch)) {
+            disks = cluster.disks();
+            var _ = Commands.output("keys", "rotate", cluster.option());
+            // A role may write with the old version until it has reloaded the key file.
+            Awaitility.await("the rewrap")
+                    .atMost(TestServer.WAIT_MAX)
+                    .untilAsserted(() -> {
+                        var _ = Commands.output("keys", "rewrap", cluster.option());
+                        KeyNeeds needs = needsOfRetiredKey(cluster);
+                        assertThat(needs.versionCount()).isZero();
+                        assertThat(needs.fileCount()).isZero();
+                    });
+            var _ = Commands.output("log", "checkpoint", cluster.option());
+        }
+
+        loseLog(disks);
+        assertThat(recover(0, disks, "--yes")).contains("Restored:");
+        try (MachineCluster cluster = start(scratch);
+                TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
+            assertThat(objects.keys()).hasSize(OBJECTS);
+            for (String key : objects.keys()) {
+                assertThat(scratch.resolve("salvaged/drill/" + key))
+                        .hasBinaryContent(objects.get(key));
+            }
+            assertThat(needsOfRetiredKey(cluster).versionCount()).isZero();
+        }
+    }
+
+    private static KeyNeeds needsOfRetiredKey(MachineCluster cluster) throws Exception {
+        try (AdminSession session = AdminSession.open(cluster)) {
+            return AdminJobs.run(
+                            session.admin(), KeyApi.USES, new None(), KeyApi.Uses.class, _ -> {})
+                    .uses()
+                    .getFirst()
+                    .needs();
         }
     }
 
