@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.reconcile;
 
+import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.backup.files.NodeBackup;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.core.LogId;
@@ -59,8 +60,11 @@ public final class BackupLead {
         for (LogId id : root.exists() ? LogBackup.logs(root) : List.<LogId>of()) {
             if (id.generation() == generation) {
                 try {
-                    RestorePlanner.plan(new LogBackup(root, id), progress)
-                            .readRecords(record -> {
+                    RestorePlan plan = RestorePlanner.plan(new LogBackup(root, id), progress);
+                    if (plan.loss() != null) {
+                        progress.accept("the backup's last steps are not used: " + plan.loss());
+                    }
+                    plan.readRecords(record -> {
                                 String topic = TopicPrefix.add(record.topic());
                                 if (sources.contains(topic)) {
                                     lastRecords.put(
@@ -68,7 +72,7 @@ public final class BackupLead {
                                             record.toConsumerRecord());
                                 }
                             });
-                } catch (OperatorException e) {
+                } catch (OperatorException e) { // Damage is permanent, so waiting keeps nothing.
                     progress.accept("not used: " + e.getMessage());
                 }
             }
