@@ -173,7 +173,9 @@ public final class Mirror {
         if (!verifies) {
             return "content only (--verify also compares tags and other attributes)";
         }
-        return transfers.copiesTags() ? "content and attributes" : "content and attributes but tags";
+        return transfers.copiesTags()
+                ? "content and attributes"
+                : "content and attributes but tags";
     }
 
     private static ListedContent content(

@@ -143,11 +143,13 @@ public final class Moves {
 
     /**
      * Deletes a file if it has its object's content. It is renamed first, so that no program can
-     * open or replace it between the comparison and the deletion. A crash leaves it under that name.
+     * open or replace it between the comparison and the deletion. A crash leaves it under that
+     * name.
      */
     private void deleteIfCopied(Path file, Remote object, ContentMatch match) throws IOException {
         long sizeBytes = Objects.requireNonNull(match.file()).sizeBytes();
-        ListedContent copy = transfers.target().content(object, match.etags().getFirst(), sizeBytes);
+        ListedContent copy =
+                transfers.target().content(object, match.etags().getFirst(), sizeBytes);
         Path aside = Files.move(file, aside(file), StandardCopyOption.ATOMIC_MOVE);
         try {
             // The rename has changed the ctime, so the upload's stamp proves nothing.
@@ -157,7 +159,8 @@ public final class Moves {
             Files.delete(aside);
         } catch (IOException | RuntimeException e) {
             throw new OperatorException(
-                    "%s was not deleted: %s%s".formatted(file, e.getMessage(), putBack(aside, file)),
+                    "%s was not deleted: %s%s"
+                            .formatted(file, e.getMessage(), putBack(aside, file)),
                     e);
         }
     }

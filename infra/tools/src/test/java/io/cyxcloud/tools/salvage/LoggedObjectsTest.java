@@ -123,7 +123,13 @@ class LoggedObjectsTest {
                         true,
                         List.of(
                                 new LoggedRecord(
-                                        Topics.PLACEMENTS.baseName(), 0, 0, 1, null, null, List.of()),
+                                        Topics.PLACEMENTS.baseName(),
+                                        0,
+                                        0,
+                                        1,
+                                        null,
+                                        null,
+                                        List.of()),
                                 logged(Topics.BUCKET_COMMANDS, 0, create),
                                 put(0, "first")));
         var _ = steps.add(2, true, List.of(put(1, "second")));

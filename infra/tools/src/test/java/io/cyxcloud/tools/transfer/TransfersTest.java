@@ -394,7 +394,10 @@ class TransfersTest {
         unreadableKey.set("b/k");
         assertThat(plan(source, target).copies()).isEmpty();
 
-        assertThat(new Mirror(transfers, source, target, cache, Instant.now(), true).plan().copies())
+        assertThat(
+                        new Mirror(transfers, source, target, cache, Instant.now(), true)
+                                .plan()
+                                .copies())
                 .as("a run that verifies")
                 .hasSize(1);
 
@@ -580,9 +583,7 @@ class TransfersTest {
         Instant later = Instant.now().plusSeconds(3_600);
         Mirror mirror = new Mirror(transfers, source, target, cache, later, verifies.get());
         MirrorPlan plan = mirror.plan();
-        assertThat(mirror.apply(plan, progress))
-                .as(errors::toString)
-                .isTrue();
+        assertThat(mirror.apply(plan, progress)).as(errors::toString).isTrue();
         mirror.save();
         return plan.copies().size();
     }

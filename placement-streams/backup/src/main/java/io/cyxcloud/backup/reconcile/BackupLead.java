@@ -1,9 +1,9 @@
 package io.cyxcloud.backup.reconcile;
 
-import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.backup.files.NodeBackup;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.backup.restore.RestorePlanner;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RecordCursor;
@@ -65,13 +65,13 @@ public final class BackupLead {
                         progress.accept("the backup's last steps are not used: " + plan.loss());
                     }
                     plan.readRecords(record -> {
-                                String topic = TopicPrefix.add(record.topic());
-                                if (sources.contains(topic)) {
-                                    lastRecords.put(
-                                            new TopicPartition(topic, record.partition()),
-                                            record.toConsumerRecord());
-                                }
-                            });
+                        String topic = TopicPrefix.add(record.topic());
+                        if (sources.contains(topic)) {
+                            lastRecords.put(
+                                    new TopicPartition(topic, record.partition()),
+                                    record.toConsumerRecord());
+                        }
+                    });
                 } catch (OperatorException e) { // Damage is permanent, so waiting keeps nothing.
                     progress.accept("not used: " + e.getMessage());
                 }

@@ -94,15 +94,15 @@ class SegmentBuilderTest {
                     Topics.OBJECT_COMMANDS,
                     hash,
                     new CommitObject(
-                                    commit,
-                                    bucket,
-                                    key,
-                                    version,
-                                    new WriteCondition.Always(),
-                                    WriteMethod.PUT,
-                                    0,
-                                    List.of(),
-                                    request));
+                            commit,
+                            bucket,
+                            key,
+                            version,
+                            new WriteCondition.Always(),
+                            WriteMethod.PUT,
+                            0,
+                            List.of(),
+                            request));
             add(
                     Topics.OBJECT_EVENTS,
                     hash,

@@ -98,7 +98,24 @@ class LogDeliveryTest {
 
     private static AccessRecord request(String bucket, String key) {
         return new AccessRecord(
-                "id", 1, 1, "GET", "get_object", bucket, key, "/", 200, "", false, 0, 7, "me", "AK",
-                "10.0.0.1", false, "curl", 4);
+                "id",
+                1,
+                1,
+                "GET",
+                "get_object",
+                bucket,
+                key,
+                "/",
+                200,
+                "",
+                false,
+                0,
+                7,
+                "me",
+                "AK",
+                "10.0.0.1",
+                false,
+                "curl",
+                4);
     }
 }
