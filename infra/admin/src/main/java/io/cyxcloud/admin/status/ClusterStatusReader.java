@@ -419,11 +419,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     }
 
     private static List<Alert> partitionAlerts(Metadata from) {
-        List<Alert> alerts = new ArrayList<>(from.counts().alerts(MetadataTable.BUCKETS, 1));
-        alerts.addAll(from.counts().alerts(MetadataTable.IDENTITY, 1));
-        alerts.addAll(from.counts().alerts(MetadataTable.OBJECTS, from.objectPartitions()));
-        alerts.addAll(from.counts().alerts(MetadataTable.CHUNKS, from.chunkPartitions()));
-        return alerts;
+        return from.counts().alerts(from.objectPartitions(), from.chunkPartitions());
     }
 
     private Count count(Metadata from) throws ExecutionException, InterruptedException {

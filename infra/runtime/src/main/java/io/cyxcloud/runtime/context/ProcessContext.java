@@ -259,15 +259,14 @@ public final class ProcessContext implements AutoCloseable {
     }
 
     /**
-     * Waits until every object partition is served.
+     * Waits until every metadata partition is served.
      *
      * @throws io.cyxcloud.placement.api.MetadataUnavailableException after the timeout
      */
     public void awaitMetadataOwners(Duration timeout) {
         // Not closed, because that would close the shared route.
-        var _ =
-                new StateCounts(route(config), timeout)
-                        .alerts(MetadataTable.OBJECTS, metadata(config).objectPartitions());
+        Metadata client = metadata(config);
+        var _ = new StateCounts(route(config), timeout).alerts(client.objectPartitions(), client.chunkPartitions());
     }
 
     /** Returns the chunk counts of all partitions. Fails as a call of {@link Metadata} does. */

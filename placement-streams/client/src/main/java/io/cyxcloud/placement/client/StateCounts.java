@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.client;
 
+import java.util.stream.Stream;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.TlsFiles;
@@ -109,6 +110,22 @@ public final class StateCounts implements AutoCloseable {
                         BucketsResponse.class,
                         Deadline.in(deadline))
                 .totalCount();
+    }
+
+    /**
+     * Returns the active alerts of all partitions that serve requests.
+     *
+     * @throws io.cyxcloud.placement.api.MetadataUnavailableException if a partition does not
+     *     respond within the deadline
+     */
+    public List<Alert> alerts(int objectPartitions, int chunkPartitions) {
+        return Stream.of(
+                        alerts(MetadataTable.BUCKETS, 1),
+                        alerts(MetadataTable.IDENTITY, 1),
+                        alerts(MetadataTable.OBJECTS, objectPartitions),
+                        alerts(MetadataTable.CHUNKS, chunkPartitions))
+                .flatMap(List::stream)
+                .toList();
     }
 
     /**
