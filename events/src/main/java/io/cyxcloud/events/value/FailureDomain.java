@@ -16,7 +16,7 @@ public enum FailureDomain {
         return switch (this) {
             case DATACENTER -> at.datacenter();
             case RACK -> at.datacenter() + "/" + at.rack();
-            case HOST -> at.host().isEmpty() ? node.id().value() : at.toString();
+            case HOST -> at.machine().isEmpty() ? node.id().value() : at.toString();
             case DISK -> node.id().value();
         };
     }
@@ -29,9 +29,9 @@ public enum FailureDomain {
             case DATACENTER -> a.datacenter().equals(b.datacenter());
             case RACK -> a.rack().equals(b.rack()) && DATACENTER.holdsBoth(first, second);
             case HOST ->
-                    a.host().isEmpty()
+                    a.machine().isEmpty()
                             ? DISK.holdsBoth(first, second)
-                            : a.host().equals(b.host()) && RACK.holdsBoth(first, second);
+                            : a.machine().equals(b.machine()) && RACK.holdsBoth(first, second);
             case DISK -> first.id().equals(second.id());
         };
     }

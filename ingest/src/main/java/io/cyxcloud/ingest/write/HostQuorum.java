@@ -49,7 +49,7 @@ final class HostQuorum {
 
     private static boolean hasNamedHost(@Nullable ShardPush[] pushes) {
         for (ShardPush push : pushes) {
-            if (push != null && !push.node.location().host().isEmpty()) {
+            if (push != null && !push.node.location().machine().isEmpty()) {
                 return true;
             }
         }

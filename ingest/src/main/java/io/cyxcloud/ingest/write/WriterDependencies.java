@@ -41,7 +41,7 @@ record WriterDependencies(
             return known;
         }
         long bytesMax = config.bytesInFlightMax() / BACKLOG_BUDGET_DIVISOR;
-        long silenceMsMax = node.location().host().isEmpty() ? Long.MAX_VALUE : HOST_SILENCE_MS_MAX;
+        long silenceMsMax = node.location().machine().isEmpty() ? Long.MAX_VALUE : HOST_SILENCE_MS_MAX;
         return backlogs.computeIfAbsent(
                 node.id(), _ -> new NodeBacklog(bytesMax, config.stallGraceMs(), silenceMsMax));
     }

@@ -143,7 +143,7 @@ public final class StatusJson {
         json.put("id", node.info().id().value())
                 .put("datacenter", node.info().location().datacenter())
                 .put("rack", node.info().location().rack())
-                .put("machine", node.info().location().host())
+                .put("machine", node.info().location().machine())
                 .put("endpoint", node.info().endpoint().toString())
                 .put("health", node.info().health().name().toLowerCase(Locale.ROOT))
                 .put("capacityBytes", node.capacityBytes())

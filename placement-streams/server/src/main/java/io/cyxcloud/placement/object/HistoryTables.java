@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores the formerly current rows of one partition in {@link Rows}. Each row holds the log time at
  * which it became current, and its key holds the log time at which it was superseded. The task's
- * thread writes and purges history while it applies commands, so the history is a function of the
+ * thread writes and expires history while it applies commands, so the history is a function of the
  * log.
  */
 public final class HistoryTables {
-    /** A command adds at most four rows, so purging this many per command keeps up. */
-    public static final int PURGED_PER_COMMAND_MAX = 32;
+    /** A command adds at most four rows, so dropping this many per command keeps up. */
+    public static final int EXPIRED_PER_COMMAND_MAX = 32;
 
-    /** The purge limit for an idle tick, which is the only command that an idle partition gets. */
-    static final int PURGED_PER_TICK_MAX = 5_000;
+    /** The expiry limit for an idle tick, which is the only command that an idle partition gets. */
+    static final int EXPIRED_PER_TICK_MAX = 5_000;
 
     private static final long UNKNOWN = -1;
 
@@ -47,14 +47,14 @@ public final class HistoryTables {
         if (row.sinceMs() < until.timeMs()) {
             Bytes at = ObjectKeys.history(bucket, key, until.timeMs(), until.offset());
             rows.put(VersionTables.OBJECT, at, row);
-            schedulePurge(at, until);
+            scheduleExpiry(at, until);
         }
     }
 
     /** Stores a row of another table that is needed for the history window from this command on. */
     void retain(Bytes key, byte[] row, CommandTimestamp until) {
         rows.putBytes(key, row);
-        schedulePurge(key, until);
+        scheduleExpiry(key, until);
     }
 
     /** Gives the history rows of a version another body, unless they have their own streams. */
@@ -143,7 +143,7 @@ public final class HistoryTables {
 
     /**
      * Erases versions of a key. The erasure time is written first and kept, so that a reader that
-     * finds no row can report why. The rows' purge index entries remain until their regular purge
+     * finds no row can report why. The rows' expiry index entries remain until their regular expiry
      * time.
      */
     void erase(BucketId bucket, String key, Set<VersionId> versions, long atMs) {
@@ -175,12 +175,12 @@ public final class HistoryTables {
     }
 
     /**
-     * Purges up to {@code rowsMax} rows that were superseded before the cutoff, oldest first. The
-     * scan starts at the oldest live row to skip the tombstones of earlier purges. The cutoff is
+     * Drops up to {@code rowsMax} rows that were superseded before the cutoff, oldest first. The
+     * scan starts at the oldest live row to skip the tombstones of earlier steps. The cutoff is
      * written before rows are deleted, so a reader that checks it after a read can detect a missed
      * row.
      */
-    public void purge(long horizonStartMs, int rowsMax) {
+    public void expire(long horizonStartMs, int rowsMax) {
         long beforeMs = Math.max(horizonStartMs, trimmedBeforeMs());
         if (oldestMs >= beforeMs) {
             return;
@@ -188,10 +188,10 @@ public final class HistoryTables {
         List<Bytes> due = new ArrayList<>();
         long[] nextMs = {Long.MAX_VALUE};
         rows.scan(
-                ObjectKeys.purgeEntriesBefore(Math.max(0, oldestMs)),
+                ObjectKeys.expiryEntriesBefore(Math.max(0, oldestMs)),
                 StoreKeys.after(StoreKeys.table('x')),
                 (key, _) -> {
-                    long untilMs = ObjectKeys.purgeEntryUntilMs(key);
+                    long untilMs = ObjectKeys.expiryEntryUntilMs(key);
                     if (untilMs >= beforeMs || due.size() == rowsMax) {
                         nextMs[0] = untilMs;
                         return false;
@@ -202,24 +202,24 @@ public final class HistoryTables {
         // permanently.
         if (!due.isEmpty() && beforeMs > completeFromMs()) {
             rows.putBytes(
-                    ObjectKeys.purgedBefore(),
+                    ObjectKeys.expiredBefore(),
                     ByteBuffer.allocate(Long.BYTES).putLong(beforeMs).array());
         }
         for (Bytes key : due) {
-            rows.drop(ObjectKeys.purgeEntryTarget(key));
+            rows.drop(ObjectKeys.expiryEntryTarget(key));
             rows.drop(key);
         }
         oldestMs = nextMs[0];
     }
 
-    /** Returns whether {@link #purge} has rows left to drop. Scans over earlier tombstones. */
+    /** Returns whether {@link #expire} has rows left to drop. Scans over earlier tombstones. */
     boolean hasExpired(long horizonStartMs) {
         long beforeMs = Math.max(horizonStartMs, time(ObjectKeys.trimmedBefore()));
         boolean[] found = {false};
         if (beforeMs > 0) {
             rows.scan(
-                    ObjectKeys.purgeEntriesBefore(0),
-                    ObjectKeys.purgeEntriesBefore(beforeMs),
+                    ObjectKeys.expiryEntriesBefore(0),
+                    ObjectKeys.expiryEntriesBefore(beforeMs),
                     (_, _) -> {
                         found[0] = true;
                         return false;
@@ -230,14 +230,14 @@ public final class HistoryTables {
 
     /**
      * Returns the log time from which the history is complete in Unix ms, or 0 if nothing was ever
-     * purged. It may be later than the configured window implies, because a shorter window may have
+     * dropped. It may be later than the configured window implies, because a shorter window may have
      * deleted streams earlier.
      */
     long completeFromMs() {
-        return Math.max(time(ObjectKeys.purgedBefore()), time(ObjectKeys.trimmedBefore()));
+        return Math.max(time(ObjectKeys.expiredBefore()), time(ObjectKeys.trimmedBefore()));
     }
 
-    /** Makes history before a log time unreadable at once; {@link #purge} drops its rows. */
+    /** Makes history before a log time unreadable at once; {@link #expire} drops its rows. */
     void trim(long beforeMs) {
         if (beforeMs > trimmedBeforeMs()) {
             trimmedMs = beforeMs;
@@ -278,8 +278,8 @@ public final class HistoryTables {
         return ms == null ? 0 : ByteBuffer.wrap(ms).getLong();
     }
 
-    private void schedulePurge(Bytes row, CommandTimestamp until) {
-        rows.mark(ObjectKeys.purgeEntry(until.timeMs(), row));
+    private void scheduleExpiry(Bytes row, CommandTimestamp until) {
+        rows.mark(ObjectKeys.expiryEntry(until.timeMs(), row));
         if (oldestMs > until.timeMs()) {
             oldestMs = until.timeMs();
         }

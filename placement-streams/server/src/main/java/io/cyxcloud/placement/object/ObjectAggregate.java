@@ -197,11 +197,11 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         if (isFence(command)) {
             history.fenceCopies(historyMs);
         }
-        history.purge(
+        history.expire(
                 historyMs - limits.garbage().horizonMs(),
                 command instanceof IdleTick || isFence(command)
-                        ? HistoryTables.PURGED_PER_TICK_MAX
-                        : HistoryTables.PURGED_PER_COMMAND_MAX);
+                        ? HistoryTables.EXPIRED_PER_TICK_MAX
+                        : HistoryTables.EXPIRED_PER_COMMAND_MAX);
     }
 
     private void storeForErasures(Decided decided, CommandTimestamp at) {

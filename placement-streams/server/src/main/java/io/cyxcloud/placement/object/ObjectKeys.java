@@ -68,8 +68,8 @@ import org.jspecify.annotations.Nullable;
  * 'v'  bucket(16) escaped-key ~sequence(8)        noncurrent versions and delete markers, newest
  *                                                 first
  * 'w'  bucket(16) escaped-key                     key that a fork no longer inherits; no value
- * 'x'  until(8) row-key                           purge index for 'h' and 'j' to 'm'; no value
- * 'y'                                             history purge cutoff, Unix ms
+ * 'x'  until(8) row-key                           expiry index for 'h' and 'j' to 'm'; no value
+ * 'y'                                             history expiry cutoff, Unix ms
  * </pre>
  *
  * <p>A version is in either 'o' or 'v', never both. The newest version is in 'o' unless it is a
@@ -229,7 +229,7 @@ final class ObjectKeys {
         return new KeyBuilder('Y').key();
     }
 
-    static Bytes purgedBefore() {
+    static Bytes expiredBefore() {
         return new KeyBuilder('y').key();
     }
 
@@ -346,24 +346,24 @@ final class ObjectKeys {
     }
 
     /**
-     * Returns the index key that schedules a history row for purging once it leaves the history
+     * Returns the index key that schedules a history row for deletion once it leaves the history
      * window.
      */
-    static Bytes purgeEntry(long untilMs, Bytes row) {
+    static Bytes expiryEntry(long untilMs, Bytes row) {
         return new KeyBuilder('x').number(untilMs).bytes(row.get()).key();
     }
 
-    /** Returns the exclusive upper bound of the purge entries of rows superseded before a time. */
-    static Bytes purgeEntriesBefore(long untilMs) {
+    /** Returns the exclusive upper bound of the expiry entries of rows superseded before a time. */
+    static Bytes expiryEntriesBefore(long untilMs) {
         return new KeyBuilder('x').number(untilMs).key();
     }
 
-    static long purgeEntryUntilMs(Bytes row) {
+    static long expiryEntryUntilMs(Bytes row) {
         return ByteBuffer.wrap(row.get()).getLong(1);
     }
 
-    /** Extracts the key of the row to purge from a purge entry. */
-    static Bytes purgeEntryTarget(Bytes row) {
+    /** Extracts the key of the row to drop from an expiry entry. */
+    static Bytes expiryEntryTarget(Bytes row) {
         return Bytes.wrap(Arrays.copyOfRange(row.get(), 1 + Long.BYTES, row.get().length));
     }
 

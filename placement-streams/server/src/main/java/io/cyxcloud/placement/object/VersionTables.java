@@ -288,7 +288,7 @@ public final class VersionTables {
         }
         StoredVersion stored =
                 findStored(bucket, key, new ExactVersion(past.sequence(), past.id()));
-        // It is missing only if it was just purged, which the caller detects by the cutoff.
+        // It is missing only if it has just expired, which the caller detects by the cutoff.
         if (stored == null) {
             return null;
         }

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the retention and purging of superseded versions. */
+/** Tests the retention and expiry of superseded versions. */
 class HistoryTablesTest {
     private final MapStore store = new MapStore();
     private final ObjectTables tables = new ObjectTables(new Rows(store));
@@ -80,7 +80,7 @@ class HistoryTablesTest {
         assertThat(versionAt("ab", 500)).isEqualTo(5);
         apply(600, inline(7, "a"));
         assertThat(versionAt("a", 600)).as("an erased key can be written again").isEqualTo(7);
-        tables.versions().history().purge(700, HistoryTables.PURGED_PER_COMMAND_MAX);
+        tables.versions().history().expire(700, HistoryTables.EXPIRED_PER_COMMAND_MAX);
         assertThat(store.dump()).noneMatch(row -> row.startsWith("x"));
         assertThat(tables.versions().history().erasedMs(Given.BUCKET, "a")).isEqualTo(500);
     }
@@ -121,32 +121,32 @@ class HistoryTablesTest {
     }
 
     @Test
-    void purgesOnlyHistoryOlderThanTheCutoff() {
+    void expiresOnlyHistoryOlderThanTheCutoff() {
         for (int i = 1; i <= 100; i++) {
             apply(i, inline(i, "a"));
         }
-        tables.versions().history().purge(50, HistoryTables.PURGED_PER_COMMAND_MAX);
+        tables.versions().history().expire(50, HistoryTables.EXPIRED_PER_COMMAND_MAX);
         assertThat(versionAt("a", 50)).isEqualTo(50);
         for (int i = 0; i < 10; i++) {
-            tables.versions().history().purge(101, HistoryTables.PURGED_PER_COMMAND_MAX);
+            tables.versions().history().expire(101, HistoryTables.EXPIRED_PER_COMMAND_MAX);
         }
         assertThat(store.dump()).noneMatch(row -> row.matches("[kjx].*"));
         assertThat(versionAt("a", 100)).isEqualTo(100);
     }
 
-    /** A new partition owner must find the rows that are due for purging. */
+    /** A new partition owner must find the rows that are due for expiry. */
     @Test
-    void purgeResumesAfterRestart() {
+    void expiryResumesAfterRestart() {
         apply(1, inline(1, "a"));
         apply(2, inline(2, "a"));
         HistoryTables restarted = new HistoryTables(new Rows(store));
-        restarted.purge(2, HistoryTables.PURGED_PER_COMMAND_MAX);
+        restarted.expire(2, HistoryTables.EXPIRED_PER_COMMAND_MAX);
         assertThat(store.dump()).anyMatch(row -> row.startsWith("k"));
-        restarted.purge(3, HistoryTables.PURGED_PER_COMMAND_MAX);
+        restarted.expire(3, HistoryTables.EXPIRED_PER_COMMAND_MAX);
         assertThat(store.dump()).noneMatch(row -> row.matches("[kjx].*"));
     }
 
-    /** History purged under a short window does not reappear when the window is extended. */
+    /** History that expired under a short window does not reappear when the window is extended. */
     @Test
     void tracksStartOfCompleteHistoryIndependentlyOfTheWindow() {
         HistoryTables history = tables.versions().history();
@@ -154,9 +154,9 @@ class HistoryTablesTest {
         for (int i = 1; i <= 100; i++) {
             apply(i, inline(i, "a"));
         }
-        history.purge(2, HistoryTables.PURGED_PER_COMMAND_MAX);
+        history.expire(2, HistoryTables.EXPIRED_PER_COMMAND_MAX);
         assertThat(history.completeFromMs()).as("nothing was due").isZero();
-        history.purge(20, HistoryTables.PURGED_PER_COMMAND_MAX);
+        history.expire(20, HistoryTables.EXPIRED_PER_COMMAND_MAX);
         assertThat(new HistoryTables(new Rows(store)).completeFromMs()).isEqualTo(20);
         rows().putTimeMs(100);
         assertThat(view(1_000).history()).isEqualTo(new PartitionHistory(100, 20));
@@ -165,7 +165,7 @@ class HistoryTablesTest {
     }
 
     /**
-     * A reader that misses a purged row can then detect that its timestamp is before the cutoff.
+     * A reader that misses an expired row can then detect that its timestamp is before the cutoff.
      */
     @Test
     void writesCutoffBeforeDeletingRows() {
@@ -175,7 +175,7 @@ class HistoryTablesTest {
         HistoryTables history = tables.versions().history();
         List<Long> completeFromMs = new ArrayList<>();
         store.beforeDelete(() -> completeFromMs.add(history.completeFromMs()));
-        history.purge(8, HistoryTables.PURGED_PER_COMMAND_MAX);
+        history.expire(8, HistoryTables.EXPIRED_PER_COMMAND_MAX);
         assertThat(completeFromMs).isNotEmpty().containsOnly(8L);
     }
 

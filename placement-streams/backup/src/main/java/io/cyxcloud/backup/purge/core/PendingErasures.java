@@ -87,7 +87,7 @@ public record PendingErasures(
                 map.nodes().stream()
                         .collect(
                                 Collectors.toMap(
-                                        node -> node.location().host(),
+                                        node -> node.location().machine(),
                                         node -> node.hasAdminState(AdminStateKind.REMOVED),
                                         Boolean::logicalAnd));
         return instances.stream().filter(name -> isRemoved.getOrDefault(name, false)).toList();
