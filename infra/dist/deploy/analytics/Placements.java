@@ -1,7 +1,7 @@
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.codec.EventSerde;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Example Kafka consumer that sums the bytes placed on each node. It reads the available placement
+ * Example Kafka consumer that sums the bytes placed on each disk. It reads the available placement
  * events and exits. The next run resumes from the consumer group's committed offsets.
  *
  * <pre>
@@ -31,7 +31,7 @@ class Placements {
         }
         settings.put("auto.offset.reset", "earliest");
         settings.put("enable.auto.commit", false);
-        Map<NodeId, Long> bytes = new TreeMap<>();
+        Map<DiskId, Long> bytes = new TreeMap<>();
         try (var consumer =
                 new KafkaConsumer<>(
                         settings,
@@ -43,16 +43,16 @@ class Placements {
                         consumer.poll(Duration.ofSeconds(10));
                 records.forEach(record -> {
                     if (record.value() instanceof ChunkPlaced placed) {
-                        placed.nodes()
-                                .forEach(node ->
+                        placed.disks()
+                                .forEach(disk ->
                                         bytes.merge(
-                                                node, (long) placed.shardSizeBytes(), Long::sum));
+                                                disk, (long) placed.shardSizeBytes(), Long::sum));
                     }
                 });
                 consumer.commitSync();
             } while (!isAtEnd(consumer));
         }
-        bytes.forEach((node, sum) -> System.out.println(node + " " + sum));
+        bytes.forEach((disk, sum) -> System.out.println(disk + " " + sum));
     }
 
     /** A consumer has no partitions, and so no lag, while it is still joining its group. */

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
@@ -62,7 +62,7 @@ class DataPathNetworkTest {
 
     @TempDir private Path directory;
     private final Random random = new Random(Seeds.next());
-    private final List<RealNode> nodes = new ArrayList<>();
+    private final List<RealDisk> disks = new ArrayList<>();
     private NetThreads threads;
     private ShardClient client;
     private SimulatedCluster log;
@@ -73,12 +73,12 @@ class DataPathNetworkTest {
     void open() throws IOException {
         TestAuthority certificates = new TestAuthority(directory);
         threads = new NetThreads(2, "test-net");
-        List<NodeInfo> infos = new ArrayList<>();
+        List<DiskInfo> infos = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             String name = "n" + i;
             Path disk = Files.createDirectory(directory.resolve("disk-" + name));
-            nodes.add(new RealNode(name, disk, certificates.issue("disk", name), threads));
-            infos.add(nodes.getLast().info);
+            disks.add(new RealDisk(name, disk, certificates.issue("disk", name), threads));
+            infos.add(disks.getLast().info);
         }
         client =
                 new ShardClient(
@@ -106,7 +106,7 @@ class DataPathNetworkTest {
                     assertThat(path.usedBytes()).isZero();
                 });
         client.close();
-        nodes.forEach(RealNode::close);
+        disks.forEach(RealDisk::close);
         threads.close();
         log.close();
     }
@@ -152,7 +152,7 @@ class DataPathNetworkTest {
                     for (int chunk = 0; chunk < stream.chunkCount(); chunk++) {
                         for (int index = 0; index < 6; index++) {
                             ChunkId id = new ChunkId(stream.stream(), chunk);
-                            NodeInfo node = nodes.get((index + chunk) % 6).info;
+                            DiskInfo node = disks.get((index + chunk) % 6).info;
                             transport.stat(node, new ShardId(id, index)).join();
                         }
                     }
@@ -161,22 +161,22 @@ class DataPathNetworkTest {
     }
 
     @Test
-    void readsSurviveLossOfTwoOfSixNodes() throws IOException {
+    void readsSurviveLossOfTwoOfSixDisks() throws IOException {
         byte[] body = body((5 << 20) + 3);
         StreamManifest stream = write(body);
         awaitAllShardsStored(stream);
         assertThat(read(stream, 0, body.length)).isEqualTo(body);
-        nodes.get(1).stopListening();
+        disks.get(1).stopListening();
         byte[] second = body(70_000);
-        StreamManifest writtenWithOneNodeDown = write(second);
-        nodes.get(4).stopListening();
+        StreamManifest writtenWithOneDiskDown = write(second);
+        disks.get(4).stopListening();
         assertThat(read(stream, 0, body.length)).isEqualTo(body);
-        assertThat(read(writtenWithOneNodeDown, 0, second.length)).isEqualTo(second);
+        assertThat(read(writtenWithOneDiskDown, 0, second.length)).isEqualTo(second);
         assertThat(read(stream, 1_000_000, 100_000))
                 .isEqualTo(java.util.Arrays.copyOfRange(body, 1_000_000, 1_100_000));
         assertThatThrownBy(() -> write(second))
                 .hasMessage("5 of 6 shards must be stored, only 4 disks accepted one");
-        nodes.get(0).stopListening();
+        disks.get(0).stopListening();
         assertThatThrownBy(() -> read(stream, 0, body.length))
                 .isInstanceOfSatisfying(
                         IngestException.class,
@@ -190,7 +190,7 @@ class DataPathNetworkTest {
         StreamManifest stream = write(body);
         awaitAllShardsStored(stream);
         ShardId shard = new ShardId(new ChunkId(stream.stream(), 0), 2);
-        nodes.get(2).flipOnDisk(shard);
+        disks.get(2).flipOnDisk(shard);
         assertThat(read(stream, 0, body.length)).isEqualTo(body);
         await().atMost(Duration.ofSeconds(5)).until(() -> !log.reports.isEmpty());
         assertThat(log.reports)
@@ -199,11 +199,11 @@ class DataPathNetworkTest {
                         ShardCorrupt.class, e -> assertThat(e.shard()).isEqualTo(shard));
         ShardRebuilder rebuilder = DataPath.rebuilder(CONFIG, log, transport, log, "repair");
         ChunkLocation location = log.locate(stream.stream(), 0, 1).getFirst();
-        Map<Integer, NodeInfo> target = Map.of(2, nodes.get(2).info);
+        Map<Integer, DiskInfo> target = Map.of(2, disks.get(2).info);
         assertThat(rebuilder.rebuild(location, target).get(2)).isInstanceOf(Rebuilt.class);
         assertThat(rebuilder.rebuild(location, target).get(2)).isInstanceOf(Intact.class);
-        nodes.get(0).stopListening();
-        nodes.get(5).stopListening();
+        disks.get(0).stopListening();
+        disks.get(5).stopListening();
         assertThat(read(stream, 0, body.length)).isEqualTo(body);
     }
 }

@@ -16,8 +16,8 @@ import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ChunkSizes;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
@@ -96,7 +96,7 @@ class DataPathTest {
 
     @AfterEach
     void assertAllMemoryReleased() {
-        cluster.resumeHungNodes();
+        cluster.resumeHungDisks();
         await().atMost(Duration.ofSeconds(10))
                 .untilAsserted(() -> {
                     assertThat(path.freeBytes()).isEqualTo(config.bytesInFlightMax());
@@ -345,13 +345,13 @@ class DataPathTest {
             byte[] body = body(1 + random.nextInt(2 * CHUNK));
             StreamManifest stream = write(body, body.length);
             awaitAllShardsStored(stream);
-            List<NodeInfo> faultyNodes = cluster.randomNodes(4);
-            for (NodeInfo node : faultyNodes) {
+            List<DiskInfo> faultyDisks = cluster.randomDisks(4);
+            for (DiskInfo disk : faultyDisks) {
                 switch (random.nextInt(4)) {
-                    case 0 -> cluster.faults.put(node.id(), Fault.DOWN);
-                    case 1 -> cluster.faults.put(node.id(), Fault.KNOWN_DOWN);
-                    case 2 -> shardsOnNode(stream, node).forEach(cluster::lose);
-                    default -> shardsOnNode(stream, node).forEach(cluster.failingChecksum::add);
+                    case 0 -> cluster.faults.put(disk.id(), Fault.DOWN);
+                    case 1 -> cluster.faults.put(disk.id(), Fault.KNOWN_DOWN);
+                    case 2 -> shardsOnDisk(stream, disk).forEach(cluster::lose);
+                    default -> shardsOnDisk(stream, disk).forEach(cluster.failingChecksum::add);
                 }
             }
             assertReadsBack(stream, body);
@@ -364,16 +364,16 @@ class DataPathTest {
     private void awaitAllShardsStored(StreamManifest stream) {
         await().atMost(Duration.ofSeconds(10))
                 .until(() ->
-                        cluster.nodes.stream().mapToLong(n -> shardsOnNode(stream, n).size()).sum()
+                        cluster.disks.stream().mapToLong(n -> shardsOnDisk(stream, n).size()).sum()
                                 == 14L * stream.chunkCount());
     }
 
-    private List<ShardId> shardsOnNode(StreamManifest stream, NodeInfo node) {
+    private List<ShardId> shardsOnDisk(StreamManifest stream, DiskInfo disk) {
         List<ShardId> held = new ArrayList<>();
         for (int chunk = 0; chunk < stream.chunkCount(); chunk++) {
             for (int index = 0; index < 14; index++) {
                 ShardId id = new ShardId(new ChunkId(stream.stream(), chunk), index);
-                if (cluster.holds(node.id(), id)) {
+                if (cluster.holds(disk.id(), id)) {
                     held.add(id);
                 }
             }
@@ -382,11 +382,11 @@ class DataPathTest {
     }
 
     @Test
-    void readFailsWithFiveNodesDownUntilOneReturns() throws IOException {
+    void readFailsWithFiveDisksDownUntilOneReturns() throws IOException {
         byte[] body = body(CHUNK + 5);
         StreamManifest stream = write(body, body.length);
         awaitAllShardsStored(stream);
-        cluster.randomNodes(5).forEach(node -> cluster.faults.put(node.id(), Fault.DOWN));
+        cluster.randomDisks(5).forEach(disk -> cluster.faults.put(disk.id(), Fault.DOWN));
         assertThatThrownBy(() -> read(List.of(stream), 0, body.length))
                 .isInstanceOfSatisfying(
                         IngestException.class,
@@ -459,24 +459,24 @@ class DataPathTest {
         byte[] body = body(CHUNK);
         StreamManifest stream = write(body, body.length);
         awaitAllShardsStored(stream);
-        cluster.randomNodes(3).forEach(node -> cluster.faults.put(node.id(), Fault.HANGS));
+        cluster.randomDisks(3).forEach(disk -> cluster.faults.put(disk.id(), Fault.HANGS));
         assertReadsBack(stream, body);
     }
 
     @Test
-    void slowNodesDoNotBlockWriteAndFinishLater() throws IOException {
+    void slowDisksDoNotBlockWriteAndFinishLater() throws IOException {
         use(cluster, new IngestConfig(CONFIG.chunks(), 0, 64L << 20, 3, 2, 10_000, 20, 100));
-        cluster.randomNodes(3).forEach(node -> cluster.faults.put(node.id(), Fault.HANGS));
+        cluster.randomDisks(3).forEach(disk -> cluster.faults.put(disk.id(), Fault.HANGS));
         byte[] body = body(2 * CHUNK);
         StreamManifest stream = write(body, body.length);
         assertReadsBack(stream, body);
-        cluster.resumeHungNodes();
+        cluster.resumeHungDisks();
         awaitAllShardsStored(stream);
     }
 
     @Test
-    void hungNodeCannotExhaustMemory() throws IOException {
-        NodeInfo hung = cluster.randomNodes(1).getFirst();
+    void hungDiskCannotExhaustMemory() throws IOException {
+        DiskInfo hung = cluster.randomDisks(1).getFirst();
         cluster.faults.put(hung.id(), Fault.HANGS);
         use(
                 cluster,
@@ -490,24 +490,24 @@ class DataPathTest {
 
     @Test
     void shardsThatAWriteLeavesOutAreReported() throws IOException {
-        List<NodeId> down = cluster.randomNodes(2).stream().map(NodeInfo::id).toList();
-        down.forEach(node -> cluster.faults.put(node, Fault.DOWN));
+        List<DiskId> down = cluster.randomDisks(2).stream().map(DiskInfo::id).toList();
+        down.forEach(disk -> cluster.faults.put(disk, Fault.DOWN));
         write(body(100_000), 100_000);
         await().atMost(Duration.ofSeconds(30)).until(() -> cluster.reports.size() >= 2);
         assertThat(List.copyOf(cluster.reports))
                 .hasOnlyElementsOfType(ShardMissing.class)
-                .extracting(event -> event.node())
+                .extracting(event -> event.disk())
                 .containsExactlyInAnyOrderElementsOf(down);
     }
 
     @Test
     void writeFailsWithoutQuorum() throws IOException {
-        cluster.randomNodes(4).forEach(node -> cluster.faults.put(node.id(), Fault.DOWN));
+        cluster.randomDisks(4).forEach(disk -> cluster.faults.put(disk.id(), Fault.DOWN));
         byte[] body = body(2 * CHUNK);
         assertThatThrownBy(() -> write(body, body.length))
                 .isInstanceOfSatisfying(
                         IngestException.class,
-                        e -> assertThat(e.kind()).isEqualTo(IngestException.Kind.TOO_FEW_NODES))
+                        e -> assertThat(e.kind()).isEqualTo(IngestException.Kind.TOO_FEW_DISKS))
                 .hasMessage("11 of 14 shards must be stored, only 10 disks accepted one");
         cluster.faults.remove(cluster.faults.keySet().iterator().next());
         assertReadsBack(write(body, body.length), body);
@@ -515,7 +515,7 @@ class DataPathTest {
 
     @Test
     void aWriteToFullDisksNamesTheRemedyAndAbandonsItsStream() {
-        cluster.randomNodes(4).forEach(node -> cluster.faults.put(node.id(), Fault.FULL));
+        cluster.randomDisks(4).forEach(disk -> cluster.faults.put(disk.id(), Fault.FULL));
         byte[] body = body(2 * CHUNK);
         assertThatThrownBy(() -> write(body, body.length))
                 .isInstanceOfSatisfying(
@@ -528,7 +528,7 @@ class DataPathTest {
 
     @Test
     void unreachableQuorumFailsBeforeBodyIsRead() {
-        cluster.randomNodes(4).forEach(node -> cluster.faults.put(node.id(), Fault.KNOWN_DOWN));
+        cluster.randomDisks(4).forEach(disk -> cluster.faults.put(disk.id(), Fault.KNOWN_DOWN));
         BodySource untouched =
                 into -> {
                     throw new AssertionError("the body was read");
@@ -546,11 +546,11 @@ class DataPathTest {
     void failedPushesAreRedirectedToAlternatesAndLogged() throws IOException {
         cluster.close();
         use(new SimulatedCluster(18, random), CONFIG);
-        List<NodeInfo> faultyNodes = cluster.nodes.subList(3, 7);
-        cluster.faults.put(faultyNodes.get(0).id(), Fault.DOWN);
-        cluster.faults.put(faultyNodes.get(1).id(), Fault.KNOWN_DOWN);
-        cluster.faults.put(faultyNodes.get(2).id(), Fault.DOWN);
-        cluster.faults.put(faultyNodes.get(3).id(), Fault.DOWN);
+        List<DiskInfo> faultyDisks = cluster.disks.subList(3, 7);
+        cluster.faults.put(faultyDisks.get(0).id(), Fault.DOWN);
+        cluster.faults.put(faultyDisks.get(1).id(), Fault.KNOWN_DOWN);
+        cluster.faults.put(faultyDisks.get(2).id(), Fault.DOWN);
+        cluster.faults.put(faultyDisks.get(3).id(), Fault.DOWN);
         byte[] body = body(1000);
         StreamManifest stream = write(body, body.length);
         awaitAllShardsStored(stream);
@@ -566,17 +566,17 @@ class DataPathTest {
     @Test
     void alternatesRespectDatacenterLimit() throws IOException {
         cluster.close();
-        use(new SimulatedCluster(22, random), CONFIG); // node n is in datacenter n % 4
+        use(new SimulatedCluster(22, random), CONFIG); // disk n is in datacenter n % 4
         for (int down : new int[] {0, 1, 5, 16, 17}) {
-            cluster.faults.put(cluster.nodes.get(down).id(), Fault.DOWN);
+            cluster.faults.put(cluster.disks.get(down).id(), Fault.DOWN);
         }
         StreamManifest stream = write(body(1000), 1000);
         awaitAllShardsStored(stream);
         Map<String, Integer> counts = new TreeMap<>();
-        cluster.nodes.forEach(node ->
+        cluster.disks.forEach(disk ->
                 counts.merge(
-                        node.location().datacenter(),
-                        shardsOnNode(stream, node).size(),
+                        disk.location().datacenter(),
+                        shardsOnDisk(stream, disk).size(),
                         Integer::sum));
         assertThat(counts.values()).allMatch(count -> count <= 4);
     }
@@ -625,8 +625,8 @@ class DataPathTest {
 
     @Test
     void rejectsStreamsWhenMemoryBudgetIsExhausted() throws IOException {
-        // All nodes hang, so each write holds its chunks until the nodes resume.
-        cluster.nodes.forEach(node -> cluster.faults.put(node.id(), Fault.HANGS));
+        // All disks hang, so each write holds its chunks until the disks resume.
+        cluster.disks.forEach(disk -> cluster.faults.put(disk.id(), Fault.HANGS));
         List<Thread> writers = new ArrayList<>();
         List<Throwable> rejected = java.util.Collections.synchronizedList(new ArrayList<>());
         byte[] body = body(3 * CHUNK);
@@ -646,7 +646,7 @@ class DataPathTest {
                 .isInstanceOfSatisfying(
                         IngestException.class,
                         e -> assertThat(e.kind()).isEqualTo(IngestException.Kind.OVERLOADED));
-        cluster.resumeHungNodes();
+        cluster.resumeHungDisks();
         for (Thread writer : writers) {
             assertThat(joined(writer)).isTrue();
         }
@@ -668,10 +668,10 @@ class DataPathTest {
         ShardRebuilder rebuilder = DataPath.rebuilder(CONFIG, cluster, cluster, cluster, "repair");
         for (int index : new int[] {0, 9, 13}) {
             ShardId shard = new ShardId(new ChunkId(stream.stream(), 0), index);
-            NodeInfo node = cluster.nodes.get(index);
+            DiskInfo disk = cluster.disks.get(index);
             cluster.lose(shard);
             ChunkLocation location = cluster.locate(stream.stream(), 0, 1).getFirst();
-            Map<Integer, NodeInfo> target = Map.of(index, node);
+            Map<Integer, DiskInfo> target = Map.of(index, disk);
             assertThat(rebuilder.rebuild(location, target).get(index)).isInstanceOf(Rebuilt.class);
             assertThat(rebuilder.rebuild(location, target).get(index)).isInstanceOf(Intact.class);
         }
@@ -689,7 +689,7 @@ class DataPathTest {
         awaitAllShardsStored(stream);
         ChunkId chunk = new ChunkId(stream.stream(), 0);
         ChunkLocation location = cluster.locate(stream.stream(), 0, 1).getFirst();
-        NodeInfo target = cluster.nodes.get(0);
+        DiskInfo target = cluster.disks.get(0);
         ShardRebuilder rebuilder = DataPath.rebuilder(CONFIG, cluster, cluster, cluster, "repair");
         int requests = cluster.requests.get();
         assertThat(rebuilder.rebuild(location, Map.of(3, target)).get(3))
@@ -711,11 +711,11 @@ class DataPathTest {
         byte[] body = body(1000);
         StreamManifest stream = write(body, body.length);
         awaitAllShardsStored(stream);
-        cluster.faults.put(cluster.nodes.get(3).id(), Fault.DOWN);
+        cluster.faults.put(cluster.disks.get(3).id(), Fault.DOWN);
         int requests = cluster.requests.get();
         ShardRebuilder rebuilder = DataPath.rebuilder(CONFIG, cluster, cluster, cluster, "repair");
         ChunkLocation location = cluster.locate(stream.stream(), 0, 1).getFirst();
-        assertThat(rebuilder.rebuild(location, Map.of(3, cluster.nodes.get(3))).get(3))
+        assertThat(rebuilder.rebuild(location, Map.of(3, cluster.disks.get(3))).get(3))
                 .isInstanceOf(Failed.class);
         assertThat(cluster.requests.get()).isEqualTo(requests + 1);
     }
@@ -733,14 +733,14 @@ class DataPathTest {
         cluster.flipSilently(new ShardId(chunk, 3));
         cluster.failingChecksum.add(new ShardId(chunk, 5));
         ChunkLocation location = cluster.locate(stream.stream(), 0, 1).getFirst();
-        NodeId holder =
+        DiskId holder =
                 location.shards().stream()
                         .filter(shard -> shard.index() == 5)
                         .findFirst()
                         .orElseThrow()
-                        .node();
+                        .disk();
         ShardRebuilder rebuilder = DataPath.rebuilder(CONFIG, cluster, cluster, cluster, "repair");
-        assertThat(rebuilder.rebuild(location, Map.of(5, cluster.node(holder).orElseThrow())))
+        assertThat(rebuilder.rebuild(location, Map.of(5, cluster.disk(holder).orElseThrow())))
                 .extractingByKey(5)
                 .isInstanceOf(Outcome.HashMismatch.class);
     }
@@ -751,13 +751,13 @@ class DataPathTest {
         StreamManifest stream = write(body, body.length);
         awaitAllShardsStored(stream);
         ChunkId chunk = new ChunkId(stream.stream(), 0);
-        Map<Integer, NodeInfo> targets = new TreeMap<>();
+        Map<Integer, DiskInfo> targets = new TreeMap<>();
         for (int index : new int[] {1, 5, 11, 12}) {
             cluster.lose(new ShardId(chunk, index));
-            targets.put(index, cluster.nodes.get(index));
+            targets.put(index, cluster.disks.get(index));
         }
         ChunkLocation location = cluster.locate(stream.stream(), 0, 1).getFirst();
-        cluster.faults.put(cluster.nodes.get(12).id(), Fault.DOWN);
+        cluster.faults.put(cluster.disks.get(12).id(), Fault.DOWN);
         int requests = cluster.requests.get();
         ShardRebuilder rebuilder = DataPath.rebuilder(CONFIG, cluster, cluster, cluster, "repair");
         Map<Integer, Outcome> outcomes = rebuilder.rebuild(location, targets);

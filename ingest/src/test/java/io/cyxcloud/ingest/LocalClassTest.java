@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.CodeFamily;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
@@ -111,12 +111,12 @@ class LocalClassTest {
         return out;
     }
 
-    private NodeInfo node(int index) {
-        return cluster.nodes.get(index);
+    private DiskInfo disk(int index) {
+        return cluster.disks.get(index);
     }
 
     @Test
-    void everyDecodablePatternOfFourLostNodesIsRead() throws IOException {
+    void everyDecodablePatternOfFourLostDisksIsRead() throws IOException {
         StreamManifest stream = write();
         CodeFamily family = StorageClass.LOCAL.scheme().family();
         int unreadable = 0;
@@ -126,7 +126,7 @@ class LocalClassTest {
             }
             BitSet down = BitSet.valueOf(new long[] {lost});
             cluster.faults.clear();
-            down.stream().forEach(i -> cluster.faults.put(node(i).id(), Fault.KNOWN_DOWN));
+            down.stream().forEach(i -> cluster.faults.put(disk(i).id(), Fault.KNOWN_DOWN));
             BitSet remaining = (BitSet) down.clone();
             remaining.flip(0, SHARDS);
             if (family.isDecodable(remaining)) {
@@ -144,12 +144,12 @@ class LocalClassTest {
 
     @Test
     void writeQuorumIsFourteen() throws IOException {
-        cluster.nodes.removeLast();
-        cluster.faults.put(node(3).id(), Fault.DOWN);
-        cluster.faults.put(node(14).id(), Fault.DOWN);
+        cluster.disks.removeLast();
+        cluster.faults.put(disk(3).id(), Fault.DOWN);
+        cluster.faults.put(disk(14).id(), Fault.DOWN);
         StreamManifest stream = write();
         assertThat(read(stream)).isEqualTo(body);
-        cluster.faults.put(node(7).id(), Fault.DOWN);
+        cluster.faults.put(disk(7).id(), Fault.DOWN);
         assertThat(read(stream)).isEqualTo(body);
         assertThatThrownBy(this::write)
                 .isInstanceOf(IngestException.class)
@@ -176,10 +176,10 @@ class LocalClassTest {
     void unrecoverableShardsDoNotBlockRecoverableOnes() throws IOException {
         StreamManifest stream = write();
         ChunkLocation location = cluster.locate(stream.stream(), 0, 1).getFirst();
-        Map<Integer, NodeInfo> targets = new TreeMap<>();
+        Map<Integer, DiskInfo> targets = new TreeMap<>();
         for (int index : new int[] {0, 1, 2, 3, 6}) {
             cluster.lose(new ShardId(location.chunk(), index));
-            targets.put(index, node(index));
+            targets.put(index, disk(index));
         }
         ShardRebuilder rebuilder = DataPath.rebuilder(CONFIG, cluster, cluster, cluster, "repair");
         Map<Integer, Outcome> outcomes = rebuilder.rebuild(location, targets);
@@ -188,7 +188,7 @@ class LocalClassTest {
                 assertThat(outcome)
                         .as("%d", index)
                         .isInstanceOf(index == 6 ? Rebuilt.class : Outcome.Failed.class));
-        assertThat(cluster.holds(node(6).id(), new ShardId(location.chunk(), 6))).isTrue();
+        assertThat(cluster.holds(disk(6).id(), new ShardId(location.chunk(), 6))).isTrue();
     }
 
     /**
@@ -196,10 +196,10 @@ class LocalClassTest {
      */
     private int requestsToRebuild(StreamManifest stream, int... lost) throws IOException {
         ChunkLocation location = cluster.locate(stream.stream(), 0, 1).getFirst();
-        Map<Integer, NodeInfo> targets = new TreeMap<>();
+        Map<Integer, DiskInfo> targets = new TreeMap<>();
         for (int index : lost) {
             cluster.lose(new ShardId(location.chunk(), index));
-            targets.put(index, node(index));
+            targets.put(index, disk(index));
         }
         int before = cluster.requests.get();
         ShardRebuilder rebuilder = DataPath.rebuilder(CONFIG, cluster, cluster, cluster, "repair");

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests writes, reads and moves of packed bodies against simulated nodes. */
+/** Tests writes, reads and moves of packed bodies against simulated disks. */
 class PackedBodiesTest {
     private static final long BUDGET_BYTES = 16L << 20;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -116,7 +116,7 @@ class PackedBodiesTest {
                 Collections.nCopies(40, new PackEntry(label, Unpooled.wrappedBuffer(ciphertext)));
         int requestsBefore = cluster.requests.get();
 
-        try (var background = new SimulatedCluster(cluster.nodes, random)) {
+        try (var background = new SimulatedCluster(cluster.disks, random)) {
             var keys = FileKeyProvider.open(directory.resolve("kek"));
             var own = new DataPath(CONFIG, cluster, background, keys, cluster, "worker");
             PackStore packs = own.packs();
@@ -251,11 +251,11 @@ class PackedBodiesTest {
     }
 
     private void awaitAllShards(Packed body) {
-        for (int i = 0; i < cluster.nodes.size(); i++) {
+        for (int i = 0; i < cluster.disks.size(); i++) {
             int index = i;
             await().atMost(TIMEOUT)
                     .pollDelay(Duration.ZERO)
-                    .until(() -> cluster.holds(cluster.nodes.get(index).id(), shard(body, index)));
+                    .until(() -> cluster.holds(cluster.disks.get(index).id(), shard(body, index)));
         }
     }
 

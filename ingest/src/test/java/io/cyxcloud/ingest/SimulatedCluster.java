@@ -9,11 +9,11 @@ import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.SpreadLimits;
@@ -53,26 +53,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates in-memory storage nodes with injectable faults, the event log, and the chunk directory
+ * Simulates in-memory disks with injectable faults, the event log, and the chunk directory
  * derived from it.
  */
 final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirectory, AutoCloseable {
-    /** A fault injected into a node. */
+    /** A fault injected into a disk. */
     enum Fault {
         /** Every request fails. */
         DOWN,
-        /** Every request fails, and the cluster map shows the node as failed. */
+        /** Every request fails, and the cluster map shows the disk as failed. */
         KNOWN_DOWN,
         /** Requests fail with DISK_FULL. */
         FULL,
-        /** Requests block until {@link #resumeHungNodes} is called. */
+        /** Requests block until {@link #resumeHungDisks} is called. */
         HANGS
     }
 
     private record Stored(Bytes bytes, Bytes blake3) {}
 
-    final List<NodeInfo> nodes = new ArrayList<>();
-    final Map<NodeId, Fault> faults = new ConcurrentHashMap<>();
+    final List<DiskInfo> disks = new ArrayList<>();
+    final Map<DiskId, Fault> faults = new ConcurrentHashMap<>();
     final Set<ShardId> failingChecksum = ConcurrentHashMap.newKeySet();
     final Set<ShardId> failingStats = ConcurrentHashMap.newKeySet();
     final List<ShardEvent> reports = Collections.synchronizedList(new ArrayList<>());
@@ -93,14 +93,14 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     /** The streamed uploads that have been neither finished nor aborted. */
     final Set<ShardUpload> openUploads = ConcurrentHashMap.newKeySet();
 
-    /** Replaces the streamed uploads to a node. */
-    final Map<NodeId, ShardUpload> scriptedUploads = new ConcurrentHashMap<>();
+    /** Replaces the streamed uploads to a disk. */
+    final Map<DiskId, ShardUpload> scriptedUploads = new ConcurrentHashMap<>();
 
     final AtomicInteger consumedPieces = new AtomicInteger();
     final AtomicLong readBytes = new AtomicLong();
     final List<Integer> readSizes = Collections.synchronizedList(new ArrayList<>());
 
-    private final Map<NodeId, Map<ShardId, Stored>> content = new ConcurrentHashMap<>();
+    private final Map<DiskId, Map<ShardId, Stored>> content = new ConcurrentHashMap<>();
     private final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
 
     /** The current generation of each re-encoded stream. */
@@ -109,32 +109,32 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     private final Random random;
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
 
-    /** Simulates only the event log and the directory, for use with real nodes. */
-    SimulatedCluster(List<NodeInfo> nodes, Random random) {
+    /** Simulates only the event log and the directory, for use with real disks. */
+    SimulatedCluster(List<DiskInfo> disks, Random random) {
         this.random = random;
-        this.nodes.addAll(nodes);
+        this.disks.addAll(disks);
     }
 
-    SimulatedCluster(int nodeCount, Random random) {
+    SimulatedCluster(int diskCount, Random random) {
         this.random = random;
-        for (int i = 0; i < nodeCount; i++) {
-            nodes.add(
-                    new NodeInfo(
-                            new NodeId("n" + i),
-                            new NodeLocation("dc" + i % 4, "r" + i),
-                            new NodeEndpoint("localhost", 1000 + i),
+        for (int i = 0; i < diskCount; i++) {
+            disks.add(
+                    new DiskInfo(
+                            new DiskId("n" + i),
+                            new DiskLocation("dc" + i % 4, "r" + i),
+                            new DiskEndpoint("localhost", 1000 + i),
                             1L << 40,
-                            NodeHealth.HEALTHY));
+                            DiskHealth.HEALTHY));
         }
     }
 
-    /** Releases the requests that are blocked on hung nodes. */
-    void resumeHungNodes() {
+    /** Releases the requests that are blocked on hung disks. */
+    void resumeHungDisks() {
         released.complete(null);
     }
 
-    List<NodeInfo> randomNodes(int count) {
-        List<NodeInfo> shuffled = new ArrayList<>(nodes);
+    List<DiskInfo> randomDisks(int count) {
+        List<DiskInfo> shuffled = new ArrayList<>(disks);
         Collections.shuffle(shuffled, random);
         return shuffled.subList(0, count);
     }
@@ -158,17 +158,17 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
         content.values().forEach(shards -> shards.remove(id));
     }
 
-    boolean holds(NodeId node, ShardId id) {
-        return content.getOrDefault(node, Map.of()).containsKey(id);
+    boolean holds(DiskId disk, ShardId id) {
+        return content.getOrDefault(disk, Map.of()).containsKey(id);
     }
 
-    private <T> CompletableFuture<T> respond(NodeInfo node, Supplier<T> work) {
+    private <T> CompletableFuture<T> respond(DiskInfo disk, Supplier<T> work) {
         requests.incrementAndGet();
         CompletableFuture<T> response = new CompletableFuture<>();
         Runnable run =
                 () -> {
                     try {
-                        Fault fault = faults.get(node.id());
+                        Fault fault = faults.get(disk.id());
                         if (fault == Fault.DOWN || fault == Fault.KNOWN_DOWN) {
                             throw new ShardException(ShardFailure.UNAVAILABLE, "down");
                         }
@@ -184,7 +184,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
         synchronized (random) {
             delayMicros = random.nextInt(500);
         }
-        if (faults.get(node.id()) == Fault.HANGS) {
+        if (faults.get(disk.id()) == Fault.HANGS) {
             var _ = released.thenRunAsync(run, threads);
         } else {
             var _ = threads.schedule(run, delayMicros, TimeUnit.MICROSECONDS);
@@ -192,8 +192,8 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
         return response;
     }
 
-    private Stored stored(NodeInfo node, ShardId id) {
-        Stored stored = content.getOrDefault(node.id(), Map.of()).get(id);
+    private Stored stored(DiskInfo disk, ShardId id) {
+        Stored stored = content.getOrDefault(disk.id(), Map.of()).get(id);
         if (stored == null) {
             throw new ShardException(ShardFailure.NOT_FOUND, id.toString());
         }
@@ -201,17 +201,17 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     }
 
     @Override
-    public CompletableFuture<Void> put(NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
+    public CompletableFuture<Void> put(DiskInfo disk, ShardId id, ByteBuf payload, Bytes blake3) {
         CompletableFuture<Void> done =
                 respond(
-                        node,
+                        disk,
                         () -> {
                             byte[] bytes = new byte[payload.readableBytes()];
                             payload.getBytes(payload.readerIndex(), bytes);
                             if (!Blake3.hash(bytes).equals(blake3)) {
                                 throw new ShardException(ShardFailure.CORRUPT, "hash on arrival");
                             }
-                            content.computeIfAbsent(node.id(), n -> new ConcurrentHashMap<>())
+                            content.computeIfAbsent(disk.id(), n -> new ConcurrentHashMap<>())
                                     .put(id, new Stored(Bytes.copyOf(bytes), blake3));
                             failingChecksum.remove(id);
                             return null;
@@ -220,11 +220,11 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     }
 
     @Override
-    public CompletableFuture<ByteBuf> get(NodeInfo node, ShardId id, int offset, int lengthBytes) {
+    public CompletableFuture<ByteBuf> get(DiskInfo disk, ShardId id, int offset, int lengthBytes) {
         return respond(
-                node,
+                disk,
                 () -> {
-                    Bytes bytes = stored(node, id).bytes();
+                    Bytes bytes = stored(disk, id).bytes();
                     if (failingChecksum.contains(id)) {
                         throw new ShardException(ShardFailure.CORRUPT, "block 0 checksum");
                     }
@@ -238,8 +238,8 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
      * Each piece is a request that follows the previous one, and holds its buffer until it ends.
      */
     @Override
-    public ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax) {
-        ShardUpload scripted = scriptedUploads.get(node.id());
+    public ShardUpload open(DiskInfo disk, ShardId id, int lengthBytesMax) {
+        ShardUpload scripted = scriptedUploads.get(disk.id());
         if (scripted != null) {
             return scripted;
         }
@@ -252,7 +252,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
                     @Override
                     public CompletableFuture<Void> write(ByteBuf bytes) {
                         previous =
-                                previous.thenCompose(_ -> respond(node, () -> consume(bytes)))
+                                previous.thenCompose(_ -> respond(disk, () -> consume(bytes)))
                                         .whenComplete((_, _) -> bytes.release());
                         return previous;
                     }
@@ -272,7 +272,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
                         openUploads.remove(this);
                         return previous.thenCompose(_ ->
                                 put(
-                                        node,
+                                        disk,
                                         id,
                                         Unpooled.wrappedBuffer(received.toByteArray()),
                                         blake3));
@@ -288,14 +288,14 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     }
 
     @Override
-    public CompletableFuture<ShardStat> stat(NodeInfo node, ShardId id) {
+    public CompletableFuture<ShardStat> stat(DiskInfo disk, ShardId id) {
         if (failingStats.contains(id)) {
             return CompletableFuture.failedFuture(new IllegalStateException("no stat of " + id));
         }
         return respond(
-                node,
+                disk,
                 () -> {
-                    Stored stored = stored(node, id);
+                    Stored stored = stored(disk, id);
                     return new ShardStat(stored.bytes().size(), stored.blake3());
                 });
     }
@@ -324,14 +324,14 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
 
     @Override
     public ChunkTarget choose(ChunkId chunk, StorageClass storageClass) {
-        List<NodeInfo> order = new ArrayList<>();
-        for (int i = 0; i < nodes.size(); i++) {
-            NodeInfo node = nodes.get((i + chunk.index()) % nodes.size());
-            order.add(node(node.id()).orElseThrow());
+        List<DiskInfo> order = new ArrayList<>();
+        for (int i = 0; i < disks.size(); i++) {
+            DiskInfo disk = disks.get((i + chunk.index()) % disks.size());
+            order.add(disk(disk.id()).orElseThrow());
         }
         int total = storageClass.scheme().totalShards();
         Set<String> datacenters = new HashSet<>();
-        order.forEach(node -> datacenters.add(node.location().datacenter()));
+        order.forEach(disk -> datacenters.add(disk.location().datacenter()));
         var limits =
                 new SpreadLimits(
                         storageClass.perDatacenterMax(
@@ -343,8 +343,8 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     }
 
     @Override
-    public List<NodeInfo> predict(ChunkId chunk, StorageClass storageClass) {
-        return mispredicts ? nodes.reversed() : choose(chunk, storageClass).nodes();
+    public List<DiskInfo> predict(ChunkId chunk, StorageClass storageClass) {
+        return mispredicts ? disks.reversed() : choose(chunk, storageClass).disks();
     }
 
     @Override
@@ -372,8 +372,8 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
 
     private ChunkLocation location(ChunkPlaced placed, List<PlacementEvent> log) {
         Set<ShardLocation> shards = new HashSet<>();
-        for (int i = 0; i < placed.nodes().size(); i++) {
-            shards.add(at(placed.chunk(), i, placed.nodes().get(i)));
+        for (int i = 0; i < placed.disks().size(); i++) {
+            shards.add(at(placed.chunk(), i, placed.disks().get(i)));
         }
         for (PlacementEvent event : log) {
             if (event instanceof ShardRedirected moved && moved.chunk().equals(placed.chunk())) {
@@ -391,25 +391,25 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
                 new ChunkHealth(List.of(), availableCount));
     }
 
-    private ShardLocation at(ChunkId chunk, int index, NodeId node) {
-        return new ShardLocation(index, node, holds(node, new ShardId(chunk, index)));
+    private ShardLocation at(ChunkId chunk, int index, DiskId disk) {
+        return new ShardLocation(index, disk, holds(disk, new ShardId(chunk, index)));
     }
 
     @Override
-    public Optional<NodeInfo> node(NodeId id) {
-        NodeHealth health =
-                faults.get(id) == Fault.KNOWN_DOWN ? NodeHealth.FAILED : NodeHealth.HEALTHY;
-        return nodes.stream()
-                .filter(node -> node.id().equals(id))
+    public Optional<DiskInfo> disk(DiskId id) {
+        DiskHealth health =
+                faults.get(id) == Fault.KNOWN_DOWN ? DiskHealth.FAILED : DiskHealth.HEALTHY;
+        return disks.stream()
+                .filter(disk -> disk.id().equals(id))
                 .findFirst()
                 .map(n ->
-                        new NodeInfo(
+                        new DiskInfo(
                                 n.id(), n.location(), n.endpoint(), n.capacityBytes(), health));
     }
 
     @Override
     public void close() {
-        resumeHungNodes();
+        resumeHungDisks();
         threads.close();
     }
 }

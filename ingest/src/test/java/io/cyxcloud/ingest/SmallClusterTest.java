@@ -9,11 +9,11 @@ import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.StreamOrigin;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
@@ -80,7 +80,7 @@ class SmallClusterTest {
     @AfterEach
     void releasesAllMemory() {
         try (cluster) {
-            cluster.resumeHungNodes();
+            cluster.resumeHungDisks();
             awaitIdle();
         }
     }
@@ -91,25 +91,25 @@ class SmallClusterTest {
                 .until(() -> path.freeBytes() == MEMORY);
     }
 
-    /** Adds one node per letter, on the host of that name. A dash is a node without a host name. */
+    /** Adds one disk per letter, on the host of that name. A dash is a disk without a host name. */
     private void layout(String hosts, int k, int m) {
         for (int i = 0; i < hosts.length(); i++) {
             char host = hosts.charAt(i);
-            var location = new NodeLocation("dc", "r", host == '-' ? "" : "" + host, "");
-            cluster.nodes.add(
-                    new NodeInfo(
-                            node(cluster.nodes.size()),
+            var location = new DiskLocation("dc", "r", host == '-' ? "" : "" + host, "");
+            cluster.disks.add(
+                    new DiskInfo(
+                            disk(cluster.disks.size()),
                             location,
-                            new NodeEndpoint("h", 1),
+                            new DiskEndpoint("h", 1),
                             1,
-                            NodeHealth.HEALTHY));
+                            DiskHealth.HEALTHY));
         }
         cluster.standardScheme = RedundancyScheme.reedSolomon(k, m);
         cluster.perHostMax = Math.max(1, m - 1);
     }
 
-    private static NodeId node(int index) {
-        return new NodeId("n" + index);
+    private static DiskId disk(int index) {
+        return new DiskId("n" + index);
     }
 
     private byte[] bytes(int size) {
@@ -170,8 +170,8 @@ class SmallClusterTest {
                 .containsOnly(RedundancyScheme.reedSolomon(k, m));
         assertThat(packed.shape().scheme()).isEqualTo(RedundancyScheme.reedSolomon(k, m));
 
-        cluster.randomNodes(m)
-                .forEach(node -> cluster.faults.put(node.id(), SimulatedCluster.Fault.DOWN));
+        cluster.randomDisks(m)
+                .forEach(disk -> cluster.faults.put(disk.id(), SimulatedCluster.Fault.DOWN));
         for (int from : new int[] {0, random.nextInt(body.length)}) {
             ByteBuffer out = ByteBuffer.allocate(body.length - from);
             path.reader().read(List.of(stream), from, out.capacity(), sink(out));
@@ -205,18 +205,18 @@ class SmallClusterTest {
     @Test
     void aShardIsNotRedirectedToAFullHost() throws IOException {
         layout("aabbccac", 3, 3);
-        cluster.faults.put(node(4), SimulatedCluster.Fault.KNOWN_DOWN);
-        cluster.faults.put(node(5), SimulatedCluster.Fault.KNOWN_DOWN);
+        cluster.faults.put(disk(4), SimulatedCluster.Fault.KNOWN_DOWN);
+        cluster.faults.put(disk(5), SimulatedCluster.Fault.KNOWN_DOWN);
         var _ = write(bytes(1_000), () -> {});
         awaitIdle();
         await().until(() -> cluster.placements.size() == 2);
         assertThat(cluster.placements.getLast())
                 .isInstanceOfSatisfying(
                         PlacementEvent.ShardRedirected.class,
-                        moved -> assertThat(moved.to()).isEqualTo(node(7)));
+                        moved -> assertThat(moved.to()).isEqualTo(disk(7)));
 
-        cluster.faults.put(node(7), SimulatedCluster.Fault.KNOWN_DOWN);
-        cluster.faults.put(node(3), SimulatedCluster.Fault.KNOWN_DOWN);
+        cluster.faults.put(disk(7), SimulatedCluster.Fault.KNOWN_DOWN);
+        cluster.faults.put(disk(3), SimulatedCluster.Fault.KNOWN_DOWN);
         assertThatThrownBy(() -> path.writer().requireWritable(StorageClass.STANDARD))
                 .isInstanceOf(IngestException.class);
     }
@@ -225,8 +225,8 @@ class SmallClusterTest {
     @Test
     void aSilentHostDoesNotBlockWrites() throws IOException {
         layout("aabbcc", 3, 3);
-        cluster.faults.put(node(4), SimulatedCluster.Fault.HANGS);
-        cluster.faults.put(node(5), SimulatedCluster.Fault.HANGS);
+        cluster.faults.put(disk(4), SimulatedCluster.Fault.HANGS);
+        cluster.faults.put(disk(5), SimulatedCluster.Fault.HANGS);
         assertThat(write(bytes(1_000), () -> {}).chunkCount()).isOne();
         assertThat(write(bytes(3 << 20), () -> {}).chunkCount()).isEqualTo(2);
     }

@@ -11,7 +11,7 @@ import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
@@ -79,8 +79,8 @@ class StripedChunksTest {
         open(14, NEVER_MS);
     }
 
-    private void open(int nodeCount, int stallGraceMs) throws IOException {
-        cluster = new SimulatedCluster(nodeCount, random);
+    private void open(int diskCount, int stallGraceMs) throws IOException {
+        cluster = new SimulatedCluster(diskCount, random);
         var chunks = new ChunkSizing.Adaptive(NEVER_MS);
         config =
                 new IngestConfig(
@@ -100,7 +100,7 @@ class StripedChunksTest {
 
     @AfterEach
     void assertEverythingReleased() {
-        cluster.resumeHungNodes();
+        cluster.resumeHungDisks();
         awaitIdle();
         cluster.close();
     }
@@ -167,15 +167,15 @@ class StripedChunksTest {
                 .count();
     }
 
-    private void inject(int node, Fault fault) {
-        cluster.faults.put(cluster.nodes.get(node).id(), fault);
+    private void inject(int disk, Fault fault) {
+        cluster.faults.put(cluster.disks.get(disk).id(), fault);
     }
 
-    /** Injects a fault once the fourth stripe is being filled, when every node has the first. */
-    private IntConsumer later(Fault fault, int... nodes) {
+    /** Injects a fault once the fourth stripe is being filled, when every disk has the first. */
+    private IntConsumer later(Fault fault, int... disks) {
         return offset -> {
             if (offset == 3 * STRIPE + 4 * ChunkPlan.SEGMENT_BYTES) {
-                Arrays.stream(nodes).forEach(node -> inject(node, fault));
+                Arrays.stream(disks).forEach(disk -> inject(disk, fault));
             }
         };
     }
@@ -226,14 +226,14 @@ class StripedChunksTest {
     }
 
     @Test
-    void aNodeThatFailsOrHangsAtTheStartIsReplaced() throws IOException {
+    void aDiskThatFailsOrHangsAtTheStartIsReplaced() throws IOException {
         open(18, 3_000);
         inject(2, Fault.DOWN);
         inject(5, Fault.HANGS);
         inject(14, Fault.DOWN);
         byte[] body = body(3 * STRIPE);
         StreamManifest stream = write(body);
-        cluster.resumeHungNodes();
+        cluster.resumeHungDisks();
         awaitIdle();
         assertThat(cluster.placements.getFirst()).isInstanceOf(ChunkPlaced.class);
         assertThat(storedCount(stream)).isEqualTo(14);
@@ -241,7 +241,7 @@ class StripedChunksTest {
     }
 
     @Test
-    void nodesThatFailLaterLoseTheirShardsToRepair() throws IOException {
+    void disksThatFailLaterLoseTheirShardsToRepair() throws IOException {
         open(15, NEVER_MS);
         byte[] body = body(6 * STRIPE);
         StreamManifest stream = write(body, later(Fault.DOWN, 0, 9, 12));
@@ -252,18 +252,18 @@ class StripedChunksTest {
 
         cluster.faults.clear();
         ShardRebuilder rebuilder = DataPath.rebuilder(config, cluster, cluster, cluster, "repair");
-        Map<Integer, NodeInfo> targets = new TreeMap<>();
-        List.of(0, 9, 12).forEach(index -> targets.put(index, cluster.nodes.get(index)));
+        Map<Integer, DiskInfo> targets = new TreeMap<>();
+        List.of(0, 9, 12).forEach(index -> targets.put(index, cluster.disks.get(index)));
         ChunkLocation location = location(stream.stream());
         assertThat(location.shardSizeBytes()).isGreaterThan(ShardScan.WINDOW_BYTES);
         assertThat(rebuilder.rebuild(location, targets).values())
                 .allMatch(Rebuilt.class::isInstance);
         assertThat(rebuilder.rebuild(location, targets).values())
                 .allMatch(Intact.class::isInstance);
-        assertThat(rebuilder.rebuild(location, Map.of(3, cluster.nodes.get(14))).get(3))
+        assertThat(rebuilder.rebuild(location, Map.of(3, cluster.disks.get(14))).get(3))
                 .isInstanceOfSatisfying(
                         Rebuilt.class, copy -> assertThat(copy.sources()).isEmpty());
-        List.of(1, 2, 3, 4).forEach(node -> inject(node, Fault.DOWN));
+        List.of(1, 2, 3, 4).forEach(disk -> inject(disk, Fault.DOWN));
         assertReads(stream, body, 0, body.length);
     }
 
@@ -276,7 +276,7 @@ class StripedChunksTest {
 
         var _ =
                 DataPath.rebuilder(config, cluster, cluster, cluster, "repair")
-                        .rebuild(location, Map.of(0, cluster.nodes.getFirst()));
+                        .rebuild(location, Map.of(0, cluster.disks.getFirst()));
 
         assertThat(cluster.readBytes).hasValue(10L * location.shardSizeBytes());
         assertThat(cluster.readSizes).hasSize(30).filteredOn(size -> size == MIB / 2).hasSize(20);
@@ -287,7 +287,7 @@ class StripedChunksTest {
         var down = new ShardException(ShardFailure.UNAVAILABLE, "down");
         var middle = new CompletableFuture<Void>();
         cluster.scriptedUploads.put(
-                cluster.nodes.get(4).id(),
+                cluster.disks.get(4).id(),
                 new ShardUpload() {
                     private int cellCount;
 
@@ -383,7 +383,7 @@ class StripedChunksTest {
     }
 
     @Test
-    void aSlowNodeCausesBackpressureAndKeepsItsShard() throws Exception {
+    void aSlowDiskCausesBackpressureAndKeepsItsShard() throws Exception {
         open(15, NEVER_MS);
         byte[] body = body(8 * STRIPE);
         var write = new FutureTask<>(() -> write(body, later(Fault.HANGS, 4)));
@@ -394,7 +394,7 @@ class StripedChunksTest {
                                 && writer.getState() == Thread.State.WAITING);
         assertThat(write).isNotDone();
         assertThat(MEMORY - path.freeBytes()).isLessThanOrEqualTo(4L * STRIPE * 14 / 10);
-        cluster.resumeHungNodes();
+        cluster.resumeHungDisks();
         StreamManifest stream = write.get();
         awaitIdle();
         assertThat(storedCount(stream)).isEqualTo(14);
@@ -402,16 +402,16 @@ class StripedChunksTest {
     }
 
     @Test
-    void aHungNodeIsDroppedOnceAndUsedAgainWhenItResponds() throws IOException {
+    void aHungDiskIsDroppedOnceAndUsedAgainWhenItResponds() throws IOException {
         open(14, 1_000);
         byte[] body = body(6 * STRIPE);
         StreamManifest first = write(body, later(Fault.HANGS, 4));
         ShardId shard = new ShardId(new ChunkId(write(body).stream(), 0), 4);
         await().atMost(TIMEOUT).until(() -> cluster.openUploads.size() == 1);
         assertThat(MEMORY - path.freeBytes()).isLessThanOrEqualTo(8L * STRIPE * 14 / 10);
-        cluster.resumeHungNodes();
+        cluster.resumeHungDisks();
         awaitIdle();
-        assertThat(cluster.holds(cluster.nodes.get(4).id(), shard)).isFalse();
+        assertThat(cluster.holds(cluster.disks.get(4).id(), shard)).isFalse();
         assertReads(first, body, 0, body.length);
         StreamManifest small = write(body(1_000));
         awaitIdle();
@@ -444,13 +444,13 @@ class StripedChunksTest {
         cluster.requests.set(0);
         assertThat(
                         reader.tryRead(
-                                location.chunk(), cluster.nodes, shardBytes, from, 2_000, verifier))
+                                location.chunk(), cluster.disks, shardBytes, from, 2_000, verifier))
                 .isTrue();
         assertThat(cluster.requests).hasValue(2);
         cluster.lose(new ShardId(location.chunk(), 1));
         assertThat(
                         reader.tryRead(
-                                location.chunk(), cluster.nodes, shardBytes, from, 2_000, verifier))
+                                location.chunk(), cluster.disks, shardBytes, from, 2_000, verifier))
                 .isNull();
         assertThat(cluster.reports).isEmpty();
         cluster.flipSilently(new ShardId(location.chunk(), 2));

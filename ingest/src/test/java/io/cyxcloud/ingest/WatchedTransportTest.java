@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.SimulatedCluster.Fault;
@@ -22,14 +22,14 @@ class WatchedTransportTest {
             new ShardId(new ChunkId(new StreamId(new UUID(1, 1)), 0), 0);
 
     private final SimulatedCluster cluster = new SimulatedCluster(3, new Random(1));
-    private final List<NodeId> reported = new CopyOnWriteArrayList<>();
+    private final List<DiskId> reported = new CopyOnWriteArrayList<>();
     private volatile boolean needed = true;
     private volatile long reportedNanos;
     private final WatchedTransport transport =
             new WatchedTransport(
                     cluster,
-                    node -> {
-                        reported.add(node);
+                    disk -> {
+                        reported.add(disk);
                         reportedNanos = System.nanoTime();
                         return needed;
                     },
@@ -42,16 +42,16 @@ class WatchedTransportTest {
         cluster.close();
     }
 
-    private void sendRequest(int node) {
-        var _ = transport.stat(cluster.nodes.get(node), SHARD);
+    private void sendRequest(int disk) {
+        var _ = transport.stat(cluster.disks.get(disk), SHARD);
     }
 
-    private NodeId id(int node) {
-        return cluster.nodes.get(node).id();
+    private DiskId id(int disk) {
+        return cluster.disks.get(disk).id();
     }
 
     @Test
-    void reportsUnreachableNodeUntilItResponds() {
+    void reportsUnreachableDiskUntilItResponds() {
         cluster.faults.put(id(1), Fault.DOWN);
         sendRequest(0);
         sendRequest(1);
@@ -62,18 +62,18 @@ class WatchedTransportTest {
     }
 
     @Test
-    void reportsHungNodeUntilItResponds() {
+    void reportsHungDiskUntilItResponds() {
         cluster.faults.put(id(2), Fault.HANGS);
         sendRequest(0);
         sendRequest(2);
         await().atMost(Duration.ofSeconds(5)).until(() -> reported.size() > 3);
         assertThat(reported).containsOnly(id(2));
-        cluster.resumeHungNodes();
+        cluster.resumeHungDisks();
         await().atMost(Duration.ofSeconds(5)).until(this::isQuiet);
     }
 
     @Test
-    void stopsWatchingNodeThatIsNotNeeded() {
+    void stopsWatchingDiskThatIsNotNeeded() {
         needed = false;
         cluster.faults.put(id(1), Fault.DOWN);
         sendRequest(1);
@@ -82,7 +82,7 @@ class WatchedTransportTest {
         assertThat(reported).hasSize(1);
     }
 
-    /** Returns whether no node was reported for fifteen periods. */
+    /** Returns whether no disk was reported for fifteen periods. */
     private boolean isQuiet() {
         return System.nanoTime() - reportedNanos > Duration.ofMillis(300).toNanos();
     }

@@ -8,7 +8,7 @@ import io.cyxcloud.perf.fold.BenchFoldCommand;
 import io.cyxcloud.perf.kernel.BenchKernelsCommand;
 import io.cyxcloud.perf.metadata.BenchFillCommand;
 import io.cyxcloud.perf.metadata.BenchMetadataCommand;
-import io.cyxcloud.perf.repair.BenchNodesCommand;
+import io.cyxcloud.perf.repair.BenchDisksCommand;
 import io.cyxcloud.perf.repair.BenchRebalanceCommand;
 import io.cyxcloud.perf.repair.BenchRepairCommand;
 import io.cyxcloud.perf.retention.BenchChurnCommand;
@@ -37,6 +37,6 @@ import picocli.CommandLine.Command;
             BenchSpaceCommand.class,
             BenchRepairCommand.class,
             BenchRebalanceCommand.class,
-            BenchNodesCommand.class
+            BenchDisksCommand.class
         })
 public final class BenchCommand {}

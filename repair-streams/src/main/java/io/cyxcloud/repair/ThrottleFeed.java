@@ -1,9 +1,9 @@
 package io.cyxcloud.repair;
 
 import io.cyxcloud.events.codec.UnreadableRecordException;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ThrottleFeed.class);
 
-    /** With 1,000 nodes this is about 200,000 records, which take a second to process. */
+    /** With 1,000 disks this is about 200,000 records, which take a second to process. */
     private static final Duration WARM_UP = Duration.ofMinutes(3);
 
     /** Interval between throttle updates. */

@@ -19,7 +19,7 @@ public sealed interface CheckpointEvent {
      *
      * @param activity the work in progress, for operators; empty if there is none
      * @param requestsDoneBefore the requests before this offset of the topic are complete
-     * @param recoveryPointMs all changes before this time are on the nodes; 0 if none are
+     * @param recoveryPointMs all changes before this time are on the disks; 0 if none are
      * @param changedMs when the leader last found a change that it did not cause itself
      * @param checkpointNumber the newest verified checkpoint; 0 if there is none
      * @param checkpointMs when that checkpoint began; 0 if there is none
@@ -48,7 +48,7 @@ public sealed interface CheckpointEvent {
         public static final CheckpointStatus NONE =
                 new CheckpointStatus(0, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, "", 0);
 
-        /** Outlasts the restart of a node or a broker. */
+        /** Outlasts the restart of a disk or a broker. */
         private static final long FAILING_MS_MAX = 5 * 60_000;
 
         /** A leader reports at least every five minutes, except during a long operation. */

@@ -13,11 +13,11 @@ public sealed interface ChunkEvent {
     /** The chunk reached its write quorum for the first time. */
     record QuorumSatisfied(ChunkId chunk, int storedCount) implements ChunkEvent {}
 
-    /** All shards of the chunk are acknowledged by nodes that have not failed. */
+    /** All shards of the chunk are acknowledged by disks that have not failed. */
     record ChunkComplete(ChunkId chunk) implements ChunkEvent {}
 
     /**
-     * The chunk is missing shards: they were lost, their nodes failed, or they were not
+     * The chunk is missing shards: they were lost, their disks failed, or they were not
      * acknowledged in time. Emitted again whenever the numbers change.
      *
      * @param missing indexes of the missing shards; empty if those are back and the rest were never
@@ -34,8 +34,8 @@ public sealed interface ChunkEvent {
     }
 
     /**
-     * Some available shards must be copied elsewhere, because they exist only on draining nodes or
-     * on the source node of a move. Emitted whenever the set changes, including to empty. It is
+     * Some available shards must be copied elsewhere, because they exist only on draining disks or
+     * on the source disk of a move. Emitted whenever the set changes, including to empty. It is
      * repeated after each ChunkComplete and ChunkDegraded, which otherwise reset the set to empty.
      *
      * @param draining indexes of the shards to copy, ascending

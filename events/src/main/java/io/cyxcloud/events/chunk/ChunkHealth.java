@@ -3,15 +3,15 @@ package io.cyxcloud.events.chunk;
 import java.util.List;
 
 /**
- * The shard availability of a chunk. A shard is available if a node acknowledged it, has not lost
+ * The shard availability of a chunk. A shard is available if a disk acknowledged it, has not lost
  * it since, and has not failed.
  *
  * @param missing ascending indexes of shards that have no available copy although they were
- *     acknowledged, whose node failed before acknowledging, or that were not acknowledged in time
+ *     acknowledged, whose disk failed before acknowledging, or that were not acknowledged in time
  * @param availableCount number of available shards; shards that are neither available nor missing
  *     are in flight
- * @param draining ascending indexes of shards that are available only on draining nodes or on the
- *     source node of a move
+ * @param draining ascending indexes of shards that are available only on draining disks or on the
+ *     source disk of a move
  */
 public record ChunkHealth(List<Integer> missing, int availableCount, List<Integer> draining) {
     public ChunkHealth {
@@ -39,7 +39,7 @@ public record ChunkHealth(List<Integer> missing, int availableCount, List<Intege
         return availableCount == other.availableCount && missing.equals(other.missing);
     }
 
-    /** Returns whether the shard is missing or draining, so that another node must store it. */
+    /** Returns whether the shard is missing or draining, so that another disk must store it. */
     public boolean needsNewCopy(int index) {
         return missing.contains(index) || draining.contains(index);
     }

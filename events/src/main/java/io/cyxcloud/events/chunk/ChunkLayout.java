@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param storageClass name of the storage class, which determines the placement rules
  * @param shardSizeBytes size of each shard in bytes
- * @param holders state of each shard on each node, sorted by shard index and then by node
+ * @param holders state of each shard on each disk, sorted by shard index and then by disk
  * @param datacenters datacenters that may store the shards; empty for all
  */
 public record ChunkLayout(

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * The locations of a chunk's shards, according to the placements and acknowledgements in the log.
  *
- * @param shards every node that was assigned or acknowledged a shard and has not lost it, sorted by
+ * @param shards every disk that was assigned or acknowledged a shard and has not lost it, sorted by
  *     shard index; an index may repeat after a redirect or a repair
  * @param health shard availability of the chunk
  * @param datacenters datacenters that may store the shards; empty for all

@@ -3,7 +3,7 @@ package io.cyxcloud.events.chunk;
 import io.cyxcloud.events.value.ShardId;
 
 /**
- * The metadata's view of a shard on one node.
+ * The metadata's view of a shard on one disk.
  *
  * @param state state according to the latest shard event
  * @param released whether the shard is being deleted, because its chunk was released or the copy
@@ -11,7 +11,7 @@ import io.cyxcloud.events.value.ShardId;
  * @param sizeBytes expected size in bytes; 0 if the chunk's placement has not been seen
  */
 public record HeldShard(ShardId shard, ShardState state, boolean released, int sizeBytes) {
-    /** Returns whether the metadata expects the node to have this shard. */
+    /** Returns whether the metadata expects the disk to have this shard. */
     public boolean isExpected() {
         return state == ShardState.STORED && !released;
     }

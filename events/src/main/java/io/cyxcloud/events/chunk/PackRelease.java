@@ -8,6 +8,6 @@ public enum PackRelease {
     RELOCATED,
     /** The version's bytes moved within minutes of its commit. */
     RELOCATED_EARLY,
-    /** The version was erased. It may have moved out of the pack before. */
-    ERASED
+    /** The version was purged. It may have moved out of the pack before. */
+    PURGED
 }

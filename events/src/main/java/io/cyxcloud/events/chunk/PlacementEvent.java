@@ -1,25 +1,25 @@
 package io.cyxcloud.events.chunk;
 
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import java.util.List;
 
 /**
- * Events of {@code cyx.placements}: assignments and reassignments of shards to nodes. Times are
+ * Events of {@code cyx.placements}: assignments and reassignments of shards to disks. Times are
  * Unix ms.
  */
 public sealed interface PlacementEvent {
     ChunkId chunk();
 
     /**
-     * The writer chose the nodes for a chunk's shards.
+     * The writer chose the disks for a chunk's shards.
      *
      * @param lengthBytes encrypted size of the chunk in bytes, before padding to k equal shards
      * @param shardSizeBytes size of each shard in bytes
-     * @param nodes distinct node ids; element i is the node for shard i
+     * @param disks distinct disk ids; element i is the disk for shard i
      * @param leaseEndMs deadline for committing the stream, Unix ms; 0 if the stream has no lease
      * @param datacenters datacenters that may ever store the shards; empty for all
      */
@@ -30,18 +30,18 @@ public sealed interface PlacementEvent {
             long mapEpoch,
             int lengthBytes,
             int shardSizeBytes,
-            List<NodeId> nodes,
+            List<DiskId> disks,
             long placedMs,
             long leaseEndMs,
             List<String> datacenters)
             implements PlacementEvent {
         public ChunkPlaced {
-            nodes = List.copyOf(nodes);
+            disks = List.copyOf(disks);
             datacenters = List.copyOf(datacenters);
-            if (nodes.size() != scheme.totalShards()
-                    || nodes.stream().distinct().count() != nodes.size()) {
+            if (disks.size() != scheme.totalShards()
+                    || disks.stream().distinct().count() != disks.size()) {
                 throw new IllegalArgumentException(
-                        "a placement needs " + scheme.totalShards() + " distinct disks: " + nodes);
+                        "a placement needs " + scheme.totalShards() + " distinct disks: " + disks);
             }
             if (shardSizeBytes != scheme.shardSizeBytes(lengthBytes)) {
                 throw new IllegalArgumentException(
@@ -115,8 +115,8 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** A shard push failed and was redirected to the next node in placement order. */
-    record ShardRedirected(ShardId shard, NodeId from, NodeId to, long atMs)
+    /** A shard push failed and was redirected to the next disk in placement order. */
+    record ShardRedirected(ShardId shard, DiskId from, DiskId to, long atMs)
             implements PlacementEvent {
         @Override
         public ChunkId chunk() {
@@ -125,13 +125,13 @@ public sealed interface PlacementEvent {
     }
 
     /**
-     * A shard should move to another node, to balance usage or to fix a placement rule violation.
+     * A shard should move to another disk, to balance usage or to fix a placement rule violation.
      * The source copy is deleted only after the shard is copied. A later request for the same chunk
      * supersedes this one.
      *
      * @param reason human-readable reason for the move
      */
-    record ShardMoveRequested(ShardId shard, NodeId from, NodeId to, String reason, long atMs)
+    record ShardMoveRequested(ShardId shard, DiskId from, DiskId to, String reason, long atMs)
             implements PlacementEvent {
         public ShardMoveRequested {
             if (from.equals(to)) {

@@ -1,10 +1,10 @@
 package io.cyxcloud.events.chunk;
 
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 
 /**
- * A node that stores a shard or was assigned to store it.
+ * A disk that stores a shard or was assigned to store it.
  *
- * @param acknowledged whether the node confirmed that the shard is durable
+ * @param acknowledged whether the disk confirmed that the shard is durable
  */
-public record ShardLocation(int index, NodeId node, boolean acknowledged) {}
+public record ShardLocation(int index, DiskId disk, boolean acknowledged) {}

@@ -1,6 +1,6 @@
 package io.cyxcloud.events.chunk;
 
-/** The state of a shard on a node, as last reported by the node or a reader. */
+/** The state of a shard on a disk, as last reported by the disk or a reader. */
 public enum ShardState {
     NOT_SEEN,
     STORED,

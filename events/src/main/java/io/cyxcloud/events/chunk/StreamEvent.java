@@ -2,7 +2,7 @@ package io.cyxcloud.events.chunk;
 
 import io.cyxcloud.events.object.PackShape;
 import io.cyxcloud.events.value.BucketId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.StreamId;
@@ -60,11 +60,11 @@ public sealed interface StreamEvent {
      * An owner released its reference to the stream, after an overwrite, a delete, an abort or a
      * part replacement.
      *
-     * @param erased whether the data was erased, so that the owner's history does not keep the
+     * @param purged whether the data was purged, so that the owner's history does not keep the
      *     shards
      * @param copyId id of the copy request that made the reference; 0 if the stream was written for
      *     the owner's key
-     * @param object the owner's key if the data was erased; otherwise null
+     * @param object the owner's key if the data was purged; otherwise null
      */
     record StreamReleased(
             StreamId stream,
@@ -72,13 +72,13 @@ public sealed interface StreamEvent {
             int partition,
             long offset,
             long atMs,
-            boolean erased,
+            boolean purged,
             long copyId,
             @Nullable ObjectName object)
             implements ForStream {
         public StreamReleased withObject(ObjectName value) {
             return new StreamReleased(
-                    stream, owner, partition, offset, atMs, erased, copyId, value);
+                    stream, owner, partition, offset, atMs, purged, copyId, value);
         }
     }
 
@@ -186,19 +186,19 @@ public sealed interface StreamEvent {
             implements StreamEvent {}
 
     /**
-     * The complete set of nodes whose shards are currently unavailable or draining. Each record
+     * The complete set of disks whose shards are currently unavailable or draining. Each record
      * replaces the previous one. Broadcast to every chunk partition on each change, and
      * periodically.
      *
      * @param epoch cluster map epoch of this snapshot; the record is ignored unless the epoch is
      *     newer
-     * @param nodes failed and offline nodes, sorted
-     * @param draining draining nodes, sorted; a failed draining node is in both lists
+     * @param disks failed and offline disks, sorted
+     * @param draining draining disks, sorted; a failed draining disk is in both lists
      */
-    record NodesDown(long epoch, List<NodeId> nodes, long atMs, List<NodeId> draining)
+    record DisksDown(long epoch, List<DiskId> disks, long atMs, List<DiskId> draining)
             implements StreamEvent {
-        public NodesDown {
-            nodes = List.copyOf(nodes);
+        public DisksDown {
+            disks = List.copyOf(disks);
             draining = List.copyOf(draining);
         }
     }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.header.Headers;
 
 /**
  * Removes content, keys, secrets and user-supplied attributes from the records of one topic, so
- * that the archive can outlive an erasure. The property {@value #PROPERTY} of a schema field
+ * that the archive can outlive a purge. The property {@value #PROPERTY} of a schema field
  * selects its {@link Treatment}. The result is a valid record of the same schema. Thread-safe.
  */
 public final class Redactor<T> {

@@ -7,10 +7,10 @@ import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
 import io.cyxcloud.events.object.ObjectCommand.DeleteAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.PutAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.RecordReplication;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
@@ -55,8 +55,8 @@ final class KeyCommands {
                             c.version(),
                             c.bypassGovernance(),
                             origin);
-            case EraseObject c ->
-                    new EraseObject(
+            case PurgeObject c ->
+                    new PurgeObject(
                             id,
                             bucket,
                             key,

@@ -127,7 +127,7 @@ public sealed interface ObjectBody {
     }
 
     /**
-     * Content stored as streams on storage nodes: one stream for a simple PUT, or one per part for
+     * Content stored as streams on disks: one stream for a simple PUT, or one per part for
      * a multipart upload. A copy has slices of the streams of its source, and a copied part can
      * have several.
      */

@@ -154,15 +154,15 @@ public sealed interface ObjectCommand {
     }
 
     /**
-     * Erases data keys from both current state and history, so that not even a point-in-time read
+     * Purges data keys from both current state and history, so that not even a point-in-time read
      * can return the data.
      *
-     * @param version the version to erase, existing or deleted; null for every version ever written
+     * @param version the version to purge, existing or deleted; null for every version ever written
      *     under the key
      * @param requestedBy the requester, for auditing
      * @param bypassGovernance whether to bypass a governance-mode retention
      */
-    record EraseObject(
+    record PurgeObject(
             CommandId commandId,
             BucketId bucket,
             String key,
@@ -680,11 +680,11 @@ public sealed interface ObjectCommand {
     record ConfirmTime(CommandId commandId, long timeMs) implements ObjectCommand {}
 
     /**
-     * A step of the purge that completes erasures. The partition drops expired history, and emits
+     * A step of the purge pass that completes purges. The partition drops expired history, and emits
      * {@code HistoryTrimmed} and its watermark. No readable history is lost.
      *
      * @param backedUpMs log time up to which the backup has all relocations, Unix ms; 0 if unknown
-     * @param purgedOffset the erasures up to this offset are complete; -1 for none
+     * @param purgedOffset the purges up to this offset are complete; -1 for none
      */
     record AdvancePurge(CommandId commandId, long backedUpMs, long purgedOffset)
             implements ObjectCommand {}

@@ -89,14 +89,14 @@ public sealed interface ObjectEvent {
             implements OfKey {}
 
     /**
-     * The data keys of these versions were erased from all metadata, including history. Versions
-     * that still existed are deleted by separate events. The ids include those of erased
+     * The data keys of these versions were purged from all metadata, including history. Versions
+     * that still existed are deleted by separate events. The ids include those of purged
      * annotations.
      *
      * @param requestedBy the requester, for auditing
      * @param atMs log time of the command, Unix ms
      */
-    record ObjectErased(
+    record ObjectPurged(
             BucketId bucket,
             String key,
             List<VersionId> versions,
@@ -104,7 +104,7 @@ public sealed interface ObjectEvent {
             long atMs,
             RequestOrigin origin)
             implements OfKey {
-        public ObjectErased {
+        public ObjectPurged {
             versions = List.copyOf(versions);
         }
     }

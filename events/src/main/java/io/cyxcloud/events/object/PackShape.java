@@ -22,7 +22,7 @@ public record PackShape(
     public static final int ENTRIES_MAX = 4_096;
 
     /**
-     * Nodes pad a shard by up to 4 KiB, which is 4% of this size. At 10+4 a pack then takes at most
+     * Disks pad a shard by up to 4 KiB, which is 4% of this size. At 10+4 a pack then takes at most
      * 1.6 times the data.
      */
     private static final int SHARD_BYTES_MIN = 96 << 10;

@@ -1,7 +1,7 @@
 package io.cyxcloud.events.purge;
 
 /**
- * Events of {@code cyx.erasures}. They coordinate purges; the pending erasures themselves are rows
+ * Events of {@code cyx.purges}. They coordinate purge passes; the pending purges themselves are rows
  * of the object partitions.
  */
 public sealed interface PurgeEvent {
@@ -44,5 +44,5 @@ public sealed interface PurgeEvent {
      *
      * @param requestOffset it began after the requests up to this offset; -1 for none
      */
-    record PurgeFinished(long requestOffset, long erasureCount) implements PurgeEvent {}
+    record PurgeFinished(long requestOffset, long purgeCount) implements PurgeEvent {}
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The fold of {@code cyx.erasures}. Offsets are of that topic, and -1 means none. Immutable.
+ * The fold of {@code cyx.purges}. Offsets are of that topic, and -1 means none. Immutable.
  *
  * @param requestOffset the latest {@link PurgeRequested}
  * @param finishedOffset the latest request that a complete purge began after

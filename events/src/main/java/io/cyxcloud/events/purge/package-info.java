@@ -1,4 +1,4 @@
-/** The events that coordinate the purges which complete erasures. */
+/** The events that coordinate the passes which complete purges. */
 @NullMarked
 package io.cyxcloud.events.purge;
 

@@ -1,7 +1,7 @@
 package io.cyxcloud.events.repair;
 
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,15 +15,15 @@ public sealed interface RepairCommand {
      * source shards.
      *
      * @param shard the first shard to rebuild
-     * @param target node that should store the first shard
+     * @param target disk that should store the first shard
      * @param attempt attempt number, starting at 1
-     * @param additionalTargets the other shards to rebuild and their target nodes
+     * @param additionalTargets the other shards to rebuild and their target disks
      * @param leaseEndMs time after which another attempt may be scheduled, by the decider's clock,
      *     Unix ms
      */
     record RepairScheduled(
             ShardId shard,
-            NodeId target,
+            DiskId target,
             String reason,
             int attempt,
             long atMs,
@@ -37,7 +37,7 @@ public sealed interface RepairCommand {
         /**
          * Creates a command for shards of one chunk.
          *
-         * @param targets the shards and their target nodes; at least one
+         * @param targets the shards and their target disks; at least one
          */
         public static RepairScheduled of(
                 ChunkId chunk,
@@ -49,7 +49,7 @@ public sealed interface RepairCommand {
             ShardTarget first = targets.getFirst();
             return new RepairScheduled(
                     new ShardId(chunk, first.index()),
-                    first.node(),
+                    first.disk(),
                     reason,
                     attempt,
                     atMs,
@@ -57,7 +57,7 @@ public sealed interface RepairCommand {
                     leaseEndMs);
         }
 
-        /** Returns all shards to rebuild, with their target nodes. */
+        /** Returns all shards to rebuild, with their target disks. */
         public List<ShardTarget> targets() {
             List<ShardTarget> all = new ArrayList<>();
             all.add(new ShardTarget(shard.index(), target));

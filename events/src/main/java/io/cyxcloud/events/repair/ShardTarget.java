@@ -1,6 +1,6 @@
 package io.cyxcloud.events.repair;
 
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 
-/** A shard index and the node that should store that shard. */
-public record ShardTarget(int index, NodeId node) {}
+/** A shard index and the disk that should store that shard. */
+public record ShardTarget(int index, DiskId disk) {}

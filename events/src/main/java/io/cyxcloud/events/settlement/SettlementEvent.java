@@ -4,13 +4,13 @@ import io.cyxcloud.events.usage.Day;
 import java.util.List;
 
 /**
- * Events of {@code cyx.settlement-events}: the daily payout to node operators. Times are Unix ms.
+ * Events of {@code cyx.settlement-events}: the daily payout to disk operators. Times are Unix ms.
  */
 public sealed interface SettlementEvent {
     Day day();
 
     /**
-     * The payout to node operators for one day was planned. Only the first plan for a day takes
+     * The payout to disk operators for one day was planned. Only the first plan for a day takes
      * effect.
      *
      * @param batches ordered batches of transfers; each batch is paid together

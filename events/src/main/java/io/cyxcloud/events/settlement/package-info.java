@@ -1,4 +1,4 @@
-/** Events that record payments to node operators. */
+/** Events that record payments to disk operators. */
 @NullMarked
 package io.cyxcloud.events.settlement;
 

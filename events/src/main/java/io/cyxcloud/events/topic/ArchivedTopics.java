@@ -21,7 +21,7 @@ public final class ArchivedTopics {
                     Topics.SHARD_EVENTS,
                     Topics.CHUNK_EVENTS,
                     Topics.STREAM_EVENTS,
-                    Topics.NODE_EVENTS,
+                    Topics.DISK_EVENTS,
                     Topics.CLUSTER_MAP,
                     Topics.REPAIR_COMMANDS,
                     Topics.REPAIR_EVENTS,
@@ -36,7 +36,7 @@ public final class ArchivedTopics {
     private static final Set<Topic<?>> NEVER_EXPIRING =
             Set.of(
                     Topics.BUCKET_EVENTS,
-                    Topics.NODE_EVENTS,
+                    Topics.DISK_EVENTS,
                     Topics.USAGE_EVENTS,
                     Topics.SETTLEMENT_EVENTS);
 

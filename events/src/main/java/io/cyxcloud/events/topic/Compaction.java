@@ -30,8 +30,8 @@ import io.cyxcloud.events.object.ObjectEvent.KeysRewrapped;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
-import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
 import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectPurged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
@@ -210,7 +210,7 @@ public final class Compaction {
             case UploadAborted e -> Effect.deletes(slot(Kind.UPLOAD_END, e.upload(), 0));
             // The archive has no data keys, and bucket events have the state of buckets.
             case KeysRewrapped _,
-                    ObjectErased _,
+                    ObjectPurged _,
                     BucketFenced _,
                     BucketUnfenced _,
                     CloneChanged _,
@@ -235,8 +235,8 @@ public final class Compaction {
 
     private static Effect ofShard(ShardEvent event) {
         byte[] chunk = slot(Kind.SHARD, event.shard().chunk());
-        byte[] node = RecordKeys.ofText(event.node().value());
-        byte[] copy = ByteBuffer.allocate(chunk.length + node.length).put(chunk).put(node).array();
+        byte[] disk = RecordKeys.ofText(event.disk().value());
+        byte[] copy = ByteBuffer.allocate(chunk.length + disk.length).put(chunk).put(disk).array();
         byte[] own = slot(Kind.SHARD, copy, event.shard().index());
         return switch (event) {
             case ShardStored _ -> Effect.sets(own);

@@ -23,8 +23,8 @@ public record Topic<T>(
         OBJECTS,
         /** By stream id. */
         CHUNKS,
-        /** By node id, with the same partition count as {@link #CHUNKS}. */
-        NODES
+        /** By disk id, with the same partition count as {@link #CHUNKS}. */
+        DISKS
     }
 
     /** How long records are retained. */

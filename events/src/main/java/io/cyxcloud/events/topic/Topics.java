@@ -9,15 +9,15 @@ import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.StreamEvent;
+import io.cyxcloud.events.disk.DiskCommand;
+import io.cyxcloud.events.disk.DiskEvent;
+import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.disk.MembershipCommand;
+import io.cyxcloud.events.disk.RoleReport;
 import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.integrity.BindingEvent;
 import io.cyxcloud.events.integrity.IntegrityEvent;
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.MembershipCommand;
-import io.cyxcloud.events.node.NodeCommand;
-import io.cyxcloud.events.node.NodeEvent;
-import io.cyxcloud.events.node.RoleReport;
 import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectEvent;
@@ -111,12 +111,12 @@ public final class Topics {
                     StreamEvent.class,
                     Partitioning.CHUNKS,
                     TopicRetention.FOREVER);
-    public static final Topic<NodeCommand> NODE_COMMANDS =
+    public static final Topic<DiskCommand> DISK_COMMANDS =
             new Topic<>(
-                    "cyx.node-commands",
+                    "cyx.disk-commands",
                     "shards to delete",
-                    NodeCommand.class,
-                    Partitioning.NODES,
+                    DiskCommand.class,
+                    Partitioning.DISKS,
                     TopicRetention.DAYS);
     public static final Topic<Heartbeat> HEARTBEATS =
             new Topic<>(
@@ -139,12 +139,12 @@ public final class Topics {
                     MembershipCommand.class,
                     Partitioning.ONE,
                     TopicRetention.DAYS);
-    public static final Topic<NodeEvent> NODE_EVENTS =
+    public static final Topic<DiskEvent> DISK_EVENTS =
             new Topic<>(
-                    "cyx.node-events",
+                    "cyx.disk-events",
                     "disks joined, suspected, failed, returned, draining, offline; command"
                             + " outcomes",
-                    NodeEvent.class,
+                    DiskEvent.class,
                     Partitioning.ONE,
                     TopicRetention.FOREVER);
     public static final Topic<ClusterMap> CLUSTER_MAP =
@@ -256,9 +256,9 @@ public final class Topics {
                     Partitioning.ONE,
                     TopicRetention.FOREVER);
 
-    public static final Topic<PurgeEvent> ERASURES =
+    public static final Topic<PurgeEvent> PURGES =
             new Topic<>(
-                    "cyx.erasures",
+                    "cyx.purges",
                     "requests and progress of purges",
                     PurgeEvent.class,
                     Partitioning.ONE,
@@ -282,11 +282,11 @@ public final class Topics {
                     SHARD_EVENTS,
                     CHUNK_EVENTS,
                     STREAM_EVENTS,
-                    NODE_COMMANDS,
+                    DISK_COMMANDS,
                     HEARTBEATS,
                     ROLE_REPORTS,
                     MEMBERSHIP_COMMANDS,
-                    NODE_EVENTS,
+                    DISK_EVENTS,
                     CLUSTER_MAP,
                     REPAIR_COMMANDS,
                     REPAIR_EVENTS,
@@ -301,7 +301,7 @@ public final class Topics {
                     QUARANTINE,
                     LOG_INTEGRITY,
                     LOG_BINDINGS,
-                    ERASURES,
+                    PURGES,
                     AUDIT);
 
     /** High-volume topics, which tools show only on request. */

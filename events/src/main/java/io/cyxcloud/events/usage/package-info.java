@@ -1,4 +1,4 @@
-/** Daily usage events for tenants and nodes. */
+/** Daily usage events for tenants and disks. */
 @NullMarked
 package io.cyxcloud.events.usage;
 

@@ -1,13 +1,13 @@
 package io.cyxcloud.events.value;
 
-/** The administrative states of a node. */
+/** The administrative states of a disk. */
 public enum AdminStateKind {
-    /** The node accepts no new shards, and its shards are being copied elsewhere. */
+    /** The disk accepts no new shards, and its shards are being copied elsewhere. */
     DRAIN,
-    /** The drain finished, and no shard depends on the node. */
+    /** The drain finished, and no shard depends on the disk. */
     OFFLINE,
-    /** The node is treated as offline and hidden. A heartbeat makes it a new member. */
+    /** The disk is treated as offline and hidden. A heartbeat makes it a new member. */
     REMOVED,
-    /** The node accepts no new shards and may be unreachable until a deadline. */
+    /** The disk accepts no new shards and may be unreachable until a deadline. */
     MAINTENANCE
 }

@@ -4,39 +4,39 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The nodes of the cluster, sorted by id. Every change creates a new epoch.
+ * The disks of the cluster, sorted by id. Every change creates a new epoch.
  *
  * @param rebalancePaused whether an operator has paused rebalancing
  */
-public record ClusterMap(long epoch, List<NodeInfo> nodes, boolean rebalancePaused) {
+public record ClusterMap(long epoch, List<DiskInfo> disks, boolean rebalancePaused) {
     public static final ClusterMap EMPTY = new ClusterMap(0, List.of());
 
     public ClusterMap {
-        nodes = List.copyOf(nodes);
-        for (int i = 1; i < nodes.size(); i++) {
-            if (nodes.get(i - 1).id().compareTo(nodes.get(i).id()) >= 0) {
+        disks = List.copyOf(disks);
+        for (int i = 1; i < disks.size(); i++) {
+            if (disks.get(i - 1).id().compareTo(disks.get(i).id()) >= 0) {
                 throw new IllegalArgumentException("disks are not in id order at " + i);
             }
         }
     }
 
     /** Creates a map in which rebalancing is not paused. */
-    public ClusterMap(long epoch, List<NodeInfo> nodes) {
-        this(epoch, nodes, false);
+    public ClusterMap(long epoch, List<DiskInfo> disks) {
+        this(epoch, disks, false);
     }
 
-    public Optional<NodeInfo> node(NodeId id) {
-        return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
+    public Optional<DiskInfo> disk(DiskId id) {
+        return disks.stream().filter(disk -> disk.id().equals(id)).findFirst();
     }
 
     /**
-     * Returns the number of nodes that serve reads and deletes but have no space for new shards.
+     * Returns the number of disks that serve reads and deletes but have no space for new shards.
      */
     public int fullCount() {
-        return (int) nodes.stream().filter(NodeInfo::full).count();
+        return (int) disks.stream().filter(DiskInfo::full).count();
     }
 
     public int healthyCount() {
-        return (int) nodes.stream().filter(node -> node.health().acceptsShards()).count();
+        return (int) disks.stream().filter(disk -> disk.health().acceptsShards()).count();
     }
 }

@@ -2,29 +2,29 @@ package io.cyxcloud.events.value;
 
 import java.util.Collection;
 
-/** The kinds of groups of nodes that fail together, widest first. Each contains the next. */
+/** The kinds of groups of disks that fail together, widest first. Each contains the next. */
 public enum FailureDomain {
     DATACENTER,
     RACK,
     HOST,
-    /** A single node. */
+    /** A single disk. */
     DISK;
 
-    /** Returns a name that identifies the node's domain among the domains of this kind. */
-    public String nameOf(NodeInfo node) {
-        NodeLocation at = node.location();
+    /** Returns a name that identifies the disk's domain among the domains of this kind. */
+    public String nameOf(DiskInfo disk) {
+        DiskLocation at = disk.location();
         return switch (this) {
             case DATACENTER -> at.datacenter();
             case RACK -> at.datacenter() + "/" + at.rack();
-            case HOST -> at.machine().isEmpty() ? node.id().value() : at.toString();
-            case DISK -> node.id().value();
+            case HOST -> at.machine().isEmpty() ? disk.id().value() : at.toString();
+            case DISK -> disk.id().value();
         };
     }
 
-    /** Returns whether both nodes are in the same domain of this kind. */
-    public boolean holdsBoth(NodeInfo first, NodeInfo second) {
-        NodeLocation a = first.location();
-        NodeLocation b = second.location();
+    /** Returns whether both disks are in the same domain of this kind. */
+    public boolean holdsBoth(DiskInfo first, DiskInfo second) {
+        DiskLocation a = first.location();
+        DiskLocation b = second.location();
         return switch (this) {
             case DATACENTER -> a.datacenter().equals(b.datacenter());
             case RACK -> a.rack().equals(b.rack()) && DATACENTER.holdsBoth(first, second);
@@ -36,11 +36,11 @@ public enum FailureDomain {
         };
     }
 
-    /** Returns how many of the nodes are in the same domain of this kind as {@code place}. */
-    public int countWith(NodeInfo place, Collection<NodeInfo> nodes) {
+    /** Returns how many of the disks are in the same domain of this kind as {@code place}. */
+    public int countWith(DiskInfo place, Collection<DiskInfo> disks) {
         int count = 0;
-        for (NodeInfo node : nodes) {
-            count += holdsBoth(place, node) ? 1 : 0;
+        for (DiskInfo disk : disks) {
+            count += holdsBoth(place, disk) ? 1 : 0;
         }
         return count;
     }

@@ -21,9 +21,9 @@ public record SpreadLimits(int datacenter, int rack, int host) {
     }
 
     /**
-     * Returns whether the target may hold a shard of a chunk whose other shards are on these nodes.
+     * Returns whether the target may hold a shard of a chunk whose other shards are on these disks.
      */
-    public boolean admits(NodeInfo target, Collection<NodeInfo> others) {
+    public boolean admits(DiskInfo target, Collection<DiskInfo> others) {
         for (FailureDomain kind : FailureDomain.values()) {
             if (kind.countWith(target, others) >= of(kind)) {
                 return false;

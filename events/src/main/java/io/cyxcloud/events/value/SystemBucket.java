@@ -14,7 +14,7 @@ public final class SystemBucket {
     /** The bucket name in the labels of its streams. It is not a valid S3 bucket name. */
     public static final String NAME = "$system";
 
-    /** The first three bytes of its stream ids, which keep them adjacent on every node. */
+    /** The first three bytes of its stream ids, which keep them adjacent on every disk. */
     public static final long STREAM_PREFIX = 0xFFFFC7L;
 
     public static final int STREAM_UUID_VERSION = 8;

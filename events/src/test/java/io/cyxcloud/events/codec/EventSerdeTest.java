@@ -20,11 +20,11 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
@@ -68,7 +68,7 @@ class EventSerdeTest {
                 9,
                 1001,
                 101,
-                IntStream.range(0, 14).mapToObj(i -> new NodeId("n" + i)).toList(),
+                IntStream.range(0, 14).mapToObj(i -> new DiskId("n" + i)).toList(),
                 1,
                 0,
                 List.of());
@@ -90,12 +90,12 @@ class EventSerdeTest {
                 new ClusterMap(
                         7,
                         List.of(
-                                new NodeInfo(
-                                        new NodeId("n1"),
-                                        new NodeLocation("dc1", "r1"),
-                                        new NodeEndpoint("127.0.0.1", 7001),
+                                new DiskInfo(
+                                        new DiskId("n1"),
+                                        new DiskLocation("dc1", "r1"),
+                                        new DiskEndpoint("127.0.0.1", 7001),
                                         1L << 40,
-                                        NodeHealth.DRAINING)));
+                                        DiskHealth.DRAINING)));
         AvroCodec<ClusterMap> codec = AvroCodec.forEvents(ClusterMap.class);
         assertThat(codec.decode(codec.encode(map))).isEqualTo(map);
     }

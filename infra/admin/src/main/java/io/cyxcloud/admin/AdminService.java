@@ -18,7 +18,7 @@ import io.cyxcloud.admin.keys.KeyRoutes;
 import io.cyxcloud.admin.migration.MigrationRoutes;
 import io.cyxcloud.admin.notification.NotificationApi;
 import io.cyxcloud.admin.object.ObjectRoutes;
-import io.cyxcloud.admin.purge.ErasureRoutes;
+import io.cyxcloud.admin.purge.PurgeRoutes;
 import io.cyxcloud.admin.replication.ReplicationRoutes;
 import io.cyxcloud.admin.share.ShareRoutes;
 import io.cyxcloud.admin.snapshot.SnapshotRoutes;
@@ -64,7 +64,7 @@ public final class AdminService {
                         BucketRoutes.of(cluster),
                         HistoryRoutes.of(cluster),
                         ObjectRoutes.of(cluster),
-                        ErasureRoutes.of(cluster),
+                        PurgeRoutes.of(cluster),
                         MigrationRoutes.of(cluster),
                         ReplicationRoutes.of(cluster),
                         SnapshotRoutes.of(cluster),

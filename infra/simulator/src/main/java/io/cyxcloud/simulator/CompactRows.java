@@ -72,7 +72,7 @@ final class CompactRows implements SimRowStore {
                 places.set(
                         chunk,
                         holder.index(),
-                        RowShape.number(holder.node()),
+                        RowShape.number(holder.disk()),
                         holder.state() == ShardState.STORED);
             }
         }

@@ -128,7 +128,7 @@ final class FaultInjector {
     }
 
     private void rot(SimNode node, InjectedFault fault) {
-        NodeChunks chunks = world.disks().byNode();
+        NodeChunks chunks = world.disks().byDisk();
         if (chunks.count(node.number) == 0) {
             return;
         }

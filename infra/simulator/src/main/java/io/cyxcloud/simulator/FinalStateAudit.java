@@ -32,7 +32,7 @@ final class FinalStateAudit {
     private void checkLocations(int chunk, ChunkRow row) {
         Set<ShardCopy> logged = new HashSet<>();
         for (ShardHolder holder : row.holders()) {
-            SimNode node = world.node(holder.node());
+            SimNode node = world.node(holder.disk());
             if (holder.state() == ShardState.STORED && !node.isLost()) {
                 logged.add(new ShardCopy(holder.index(), node.number));
             }

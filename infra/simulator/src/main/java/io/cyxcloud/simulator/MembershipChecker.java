@@ -1,11 +1,11 @@
 package io.cyxcloud.simulator;
 
-import io.cyxcloud.events.node.NodeEvent;
-import io.cyxcloud.events.node.NodeEvent.NodeFailed;
-import io.cyxcloud.events.node.NodeEvent.NodeSuspected;
+import io.cyxcloud.events.disk.DiskEvent;
+import io.cyxcloud.events.disk.DiskEvent.DiskFailed;
+import io.cyxcloud.events.disk.DiskEvent.DiskSuspected;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import java.util.List;
 import java.util.function.Supplier;
@@ -37,16 +37,16 @@ final class MembershipChecker {
     }
 
     /** Checks node events that have been applied to the cluster map. */
-    void decided(List<NodeEvent> events, SimHeartbeats heartbeats) {
-        for (NodeEvent event : events) {
-            SimNode node = fleet.node(event.node());
-            if (event instanceof NodeSuspected) {
+    void decided(List<DiskEvent> events, SimHeartbeats heartbeats) {
+        for (DiskEvent event : events) {
+            SimNode node = fleet.node(event.disk());
+            if (event instanceof DiskSuspected) {
                 check(
                         agenda.nowMs() - heartbeats.lastHeartbeatMs(node)
                                 >= LIMITS.suspectedAfterMs(),
                         SimInvariant.FALSE_ALARM,
                         () -> event + ", heard at " + heartbeats.lastHeartbeatMs(node));
-            } else if (event instanceof NodeFailed) {
+            } else if (event instanceof DiskFailed) {
                 check(
                         agenda.nowMs() - heartbeats.lastHeartbeatMs(node) >= LIMITS.failedAfterMs(),
                         SimInvariant.FALSE_ALARM,
@@ -64,15 +64,15 @@ final class MembershipChecker {
         }
     }
 
-    private boolean isPartOfMassSilence(SimNode node, List<NodeEvent> events, ClusterMap map) {
+    private boolean isPartOfMassSilence(SimNode node, List<DiskEvent> events, ClusterMap map) {
         long silentMs = LIMITS.suspectedAfterMs() + SIMULTANEOUS_MS / 2;
         long nodeSinceMs = node.recentSilenceStartMs(agenda.nowMs(), RECOVERY_DELAY_MS);
         int count = 0;
-        for (NodeInfo other : map.nodes()) {
+        for (DiskInfo other : map.disks()) {
             SimNode there = fleet.node(other.id());
             boolean failedBefore =
-                    other.health() == NodeHealth.FAILED
-                            && events.stream().noneMatch(event -> event.node().equals(other.id()));
+                    other.health() == DiskHealth.FAILED
+                            && events.stream().noneMatch(event -> event.disk().equals(other.id()));
             long sinceMs = there.recentSilenceStartMs(agenda.nowMs(), RECOVERY_DELAY_MS);
             if (!failedBefore
                     && sinceMs <= agenda.nowMs() - silentMs
@@ -80,7 +80,7 @@ final class MembershipChecker {
                 count++;
             }
         }
-        return count >= LIMITS.massNodesMin() && count * 3 > map.nodes().size();
+        return count >= LIMITS.massDisksMin() && count * 3 > map.disks().size();
     }
 
     /**
@@ -93,16 +93,16 @@ final class MembershipChecker {
         }
         int silent = 0;
         boolean late = false;
-        for (NodeInfo info : map.nodes()) {
+        for (DiskInfo info : map.disks()) {
             SimNode node = fleet.node(info.id());
-            if (node.silentSinceMs() <= nowMs && info.health() != NodeHealth.FAILED) {
+            if (node.silentSinceMs() <= nowMs && info.health() != DiskHealth.FAILED) {
                 silent++;
                 if (nowMs - node.silentSinceMs() > LIMITS.failedAfterMs() + SLACK_MS) {
                     late = true;
                 }
             }
         }
-        if (silent * 3 > map.nodes().size() - silent) {
+        if (silent * 3 > map.disks().size() - silent) {
             manySilentMs = nowMs; // Failures are deferred until the other nodes' heartbeats resume.
         }
         check(

@@ -5,19 +5,19 @@ import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardHolder;
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.NodeEvent;
+import io.cyxcloud.events.disk.DiskEvent;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.placement.chunk.core.ChunkFold;
 import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
 import io.cyxcloud.placement.chunk.core.ChunkTransition;
-import io.cyxcloud.placement.chunk.core.UnavailableNodes;
+import io.cyxcloud.placement.chunk.core.UnavailableDisks;
 import io.cyxcloud.placement.membership.core.MembershipDecider;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.row.ChunkRow;
@@ -59,19 +59,19 @@ class ProductionRules {
         return new MembershipDecider(ClusterMap.EMPTY, limits, SimContext.PARTITIONS);
     }
 
-    List<NodeEvent> observed(MembershipDecider membership, Heartbeat heartbeat, long nowMs) {
+    List<DiskEvent> observed(MembershipDecider membership, Heartbeat heartbeat, long nowMs) {
         return membership.onHeartbeat(heartbeat, nowMs);
     }
 
-    List<NodeEvent> tick(MembershipDecider membership, long nowMs) {
+    List<DiskEvent> tick(MembershipDecider membership, long nowMs) {
         return membership.tick(nowMs);
     }
 
     /** Returns the nodes whose shards do not count. */
-    List<NodeId> down(ClusterMap map) {
-        return map.nodes().stream()
+    List<DiskId> down(ClusterMap map) {
+        return map.disks().stream()
                 .filter(node -> !node.health().shardsAvailable())
-                .map(NodeInfo::id)
+                .map(DiskInfo::id)
                 .toList();
     }
 
@@ -79,13 +79,13 @@ class ProductionRules {
         return ChunkFold.apply(row, event);
     }
 
-    ChunkTransition healthUpdate(ChunkId chunk, ChunkRow before, ChunkRow after, Set<NodeId> down) {
+    ChunkTransition healthUpdate(ChunkId chunk, ChunkRow before, ChunkRow after, Set<DiskId> down) {
         return ChunkTransition.of(chunk, before, after, down);
     }
 
     /** Returns the surplus copies that can be deleted. */
-    List<ShardHolder> spare(ChunkRow row, Set<NodeId> down) {
-        return ChunkHealthEvaluator.surplusCopies(row, UnavailableNodes.down(down));
+    List<ShardHolder> spare(ChunkRow row, Set<DiskId> down) {
+        return ChunkHealthEvaluator.surplusCopies(row, UnavailableDisks.down(down));
     }
 
     @Nullable RepairRow applyChunkEvent(

@@ -13,7 +13,7 @@ import io.cyxcloud.events.repair.RepairEvent.RepairCancelled;
 import io.cyxcloud.events.repair.RepairEvent.RepairFailed;
 import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.repair.ShardTarget;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.repair.row.RepairRow;
 import java.util.HashMap;
@@ -54,11 +54,11 @@ final class RepairChecker {
     }
 
     /** Checks an emitted chunk event against the chunk's new row. */
-    void onEmitted(ChunkEvent event, ChunkRow row, Set<NodeId> down) {
+    void onEmitted(ChunkEvent event, ChunkRow row, Set<DiskId> down) {
         Set<Integer> available = new HashSet<>();
         Set<Integer> missing = new HashSet<>();
         for (ShardHolder holder : row.holders()) {
-            if (holder.state() == ShardState.STORED && !down.contains(holder.node())) {
+            if (holder.state() == ShardState.STORED && !down.contains(holder.disk())) {
                 available.add(holder.index());
             } else {
                 missing.add(holder.index());
@@ -183,13 +183,13 @@ final class RepairChecker {
     }
 
     /** Checks that a shard that an agent is about to rebuild is unavailable. */
-    void rebuilds(ChunkLocation location, ShardTarget target, Set<NodeId> down) {
+    void rebuilds(ChunkLocation location, ShardTarget target, Set<DiskId> down) {
         boolean isAvailable =
                 location.shards().stream()
                         .anyMatch(shard ->
                                 shard.index() == target.index()
                                         && shard.acknowledged()
-                                        && !down.contains(shard.node()));
+                                        && !down.contains(shard.disk()));
         check(!isAvailable, SimInvariant.NEEDLESS_REBUILD, () -> target + " of " + location);
     }
 

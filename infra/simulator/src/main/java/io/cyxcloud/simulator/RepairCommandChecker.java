@@ -5,9 +5,9 @@ import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.repair.core.RepairBudget;
 import io.cyxcloud.repair.row.RepairRow;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ final class RepairCommandChecker {
     /** Indexed by repair process, then keyed by chunk. */
     private final List<Map<Integer, RepairScheduled>> inFlight = new ArrayList<>();
 
-    private final Map<NodeId, NodeInfo> nodes = new HashMap<>();
+    private final Map<DiskId, DiskInfo> nodes = new HashMap<>();
     private long epoch = -1;
     private int datacenters;
 
@@ -69,9 +69,9 @@ final class RepairCommandChecker {
         refresh();
         checkBudget(inFlight.get(repairer), row, command);
         for (ShardTarget target : command.targets()) {
-            NodeInfo node = nodes.get(target.node());
+            DiskInfo node = nodes.get(target.disk());
             check(
-                    node != null && node.health() == NodeHealth.HEALTHY,
+                    node != null && node.health() == DiskHealth.HEALTHY,
                     SimInvariant.TARGET,
                     () -> command + " to " + node);
         }
@@ -84,11 +84,11 @@ final class RepairCommandChecker {
         if (now.epoch() != epoch) {
             epoch = now.epoch();
             nodes.clear();
-            now.nodes().forEach(node -> nodes.put(node.id(), node));
+            now.disks().forEach(node -> nodes.put(node.id(), node));
             datacenters =
                     (int)
-                            now.nodes().stream()
-                                    .filter(node -> node.health() != NodeHealth.OFFLINE)
+                            now.disks().stream()
+                                    .filter(node -> node.health() != DiskHealth.OFFLINE)
                                     .map(node -> node.location().datacenter())
                                     .distinct()
                                     .count();
@@ -110,21 +110,21 @@ final class RepairCommandChecker {
                 SimInvariant.BUDGET,
                 () -> command + " with " + ownRepairs.size() + " already in flight");
         long bytes = bytes(command) + ownRepairs.values().stream().mapToLong(this::bytes).sum();
-        Map<NodeId, Integer> byNode = new HashMap<>();
+        Map<DiskId, Integer> byDisk = new HashMap<>();
         for (RepairScheduled other : ownRepairs.values()) {
-            other.targets().forEach(target -> byNode.merge(target.node(), 1, Integer::sum));
+            other.targets().forEach(target -> byDisk.merge(target.disk(), 1, Integer::sum));
         }
         check(
                 ownRepairs.isEmpty() || bytes <= budget.bytesMax(),
                 SimInvariant.BUDGET,
                 () -> command + " brings the total to " + bytes + " bytes");
         for (ShardTarget target : command.targets()) {
-            int before = byNode.getOrDefault(target.node(), 0);
+            int before = byDisk.getOrDefault(target.disk(), 0);
             check(
                     before == 0
-                            || (before < budget.repairsPerNodeMax()
+                            || (before < budget.repairsPerDiskMax()
                                     && (before + 1L) * plan.shardSizeBytes()
-                                            <= budget.bytesPerNodeMax()),
+                                            <= budget.bytesPerDiskMax()),
                     SimInvariant.BUDGET,
                     () -> command + " with " + before + " already in flight to that node");
         }
@@ -152,21 +152,21 @@ final class RepairCommandChecker {
      * limit.
      */
     private void checkPlacement(RepairRow row, RepairScheduled command) {
-        Map<Integer, Set<NodeId>> copies = new TreeMap<>();
+        Map<Integer, Set<DiskId>> copies = new TreeMap<>();
         for (ShardHolder holder : row.layout().holders()) {
-            NodeInfo node = nodes.get(holder.node());
+            DiskInfo node = nodes.get(holder.disk());
             if (holder.state() == ShardState.STORED
                     && node != null
                     && node.health().shardsAvailable()) {
-                copies.computeIfAbsent(holder.index(), _ -> new HashSet<>()).add(holder.node());
+                copies.computeIfAbsent(holder.index(), _ -> new HashSet<>()).add(holder.disk());
             }
         }
-        command.targets().forEach(target -> copies.put(target.index(), Set.of(target.node())));
-        Map<NodeId, Integer> onNode = new HashMap<>();
+        command.targets().forEach(target -> copies.put(target.index(), Set.of(target.disk())));
+        Map<DiskId, Integer> onDisk = new HashMap<>();
         Map<String, Integer> inDatacenter = new HashMap<>();
-        for (Set<NodeId> nodesOf : copies.values()) {
+        for (Set<DiskId> nodesOf : copies.values()) {
             if (nodesOf.size() == 1) {
-                onNode.merge(nodesOf.iterator().next(), 1, Integer::sum);
+                onDisk.merge(nodesOf.iterator().next(), 1, Integer::sum);
             }
             Set<String> datacentersOf = new HashSet<>();
             nodesOf.forEach(node -> datacentersOf.add(datacenter(node)));
@@ -177,18 +177,18 @@ final class RepairCommandChecker {
         int most = plan.storageClass().perDatacenterMax(datacenters);
         for (ShardTarget target : command.targets()) {
             check(
-                    onNode.getOrDefault(target.node(), 0) == 1,
+                    onDisk.getOrDefault(target.disk(), 0) == 1,
                     SimInvariant.TWO_ON_A_NODE,
                     () -> command + " of " + row);
             check(
-                    inDatacenter.getOrDefault(datacenter(target.node()), 0) <= most,
+                    inDatacenter.getOrDefault(datacenter(target.disk()), 0) <= most,
                     SimInvariant.DATACENTER,
                     () -> command + " of " + row);
         }
     }
 
-    private String datacenter(NodeId id) {
-        NodeInfo node = nodes.get(id);
+    private String datacenter(DiskId id) {
+        DiskInfo node = nodes.get(id);
         return node == null ? "" : node.location().datacenter();
     }
 
@@ -198,11 +198,11 @@ final class RepairCommandChecker {
             return;
         }
         for (ShardHolder holder : row.layout().holders()) {
-            NodeInfo node = nodes.get(holder.node());
+            DiskInfo node = nodes.get(holder.disk());
             boolean mayReturn =
                     holder.state() == ShardState.STORED
                             && node != null
-                            && node.health() == NodeHealth.FAILED;
+                            && node.health() == DiskHealth.FAILED;
             check(
                     !mayReturn
                             || command.targets().stream()

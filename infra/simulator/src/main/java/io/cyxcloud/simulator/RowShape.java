@@ -5,7 +5,7 @@ import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.ChunkShape;
@@ -24,18 +24,18 @@ import java.util.function.IntFunction;
  */
 final class RowShape {
     private static final Comparator<ShardHolder> ORDER =
-            Comparator.comparingInt(ShardHolder::index).thenComparing(ShardHolder::node);
+            Comparator.comparingInt(ShardHolder::index).thenComparing(ShardHolder::disk);
 
     private final long seed;
     private final ChunkShape shape;
     private final CodeTable code;
-    private final IntFunction<NodeId> nodeIds;
+    private final IntFunction<DiskId> nodeIds;
     private final Map<Integer, ShardHolder> holders = new HashMap<>();
 
     /** Shared instances, keyed by the mask of missing shards. Few distinct masks occur. */
     private final Map<Integer, ChunkHealth> healths = new HashMap<>();
 
-    RowShape(SimulationPlan plan, long mapEpoch, long nowMs, IntFunction<NodeId> nodeIds) {
+    RowShape(SimulationPlan plan, long mapEpoch, long nowMs, IntFunction<DiskId> nodeIds) {
         this.seed = plan.seed();
         this.nodeIds = nodeIds;
         this.code = new CodeTable(plan.storageClass().scheme().family());
@@ -71,7 +71,7 @@ final class RowShape {
     }
 
     /** Returns the node number encoded in a {@link SimNode} id. */
-    static int number(NodeId id) {
+    static int number(DiskId id) {
         return Integer.parseInt(id.value().substring(1));
     }
 

@@ -6,7 +6,7 @@ import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.placement.chunk.core.ChunkTransition;
 import io.cyxcloud.placement.row.ChunkRow;
@@ -39,7 +39,7 @@ final class SimChunkPartitions {
     private final Listener listener;
     private final Consumer<ShardCopy> deletions;
     private final Map<Integer, Integer> scans = new TreeMap<>();
-    private Set<NodeId> down = Set.of();
+    private Set<DiskId> down = Set.of();
     private boolean[] isDown = new boolean[0];
     private boolean scanning;
 
@@ -54,7 +54,7 @@ final class SimChunkPartitions {
         this.deletions = deletions;
     }
 
-    Set<NodeId> down() {
+    Set<DiskId> down() {
         return down;
     }
 
@@ -71,15 +71,15 @@ final class SimChunkPartitions {
         ChunkRow after = world.rules().fold(before, event);
         transition(chunk, id, before, after);
         if (event instanceof ShardRetired && !after.equals(before)) {
-            ShardCopy copy = new ShardCopy(chunk, event.shard().index(), world.node(event.node()));
+            ShardCopy copy = new ShardCopy(chunk, event.shard().index(), world.node(event.disk()));
             world.log().write(Topic.DELETIONS, copy.node().number, () -> deletions.accept(copy));
         }
     }
 
     /** Sets the nodes whose shards no longer count, and scans those that changed. */
-    void nodesDown(List<NodeId> nodes) {
-        Set<NodeId> now = Set.copyOf(nodes);
-        Set<NodeId> changed = new HashSet<>(now);
+    void disksDown(List<DiskId> nodes) {
+        Set<DiskId> now = Set.copyOf(nodes);
+        Set<DiskId> changed = new HashSet<>(now);
         changed.addAll(down);
         changed.removeIf(node -> now.contains(node) == down.contains(node));
         down = now;
@@ -96,10 +96,10 @@ final class SimChunkPartitions {
         int budget = SCANNED_PER_STEP_MAX * SimContext.PARTITIONS;
         for (Map.Entry<Integer, Integer> scan : List.copyOf(scans.entrySet())) {
             int node = scan.getKey();
-            int end = world.disks().byNode().count(node);
+            int end = world.disks().byDisk().count(node);
             int at = scan.getValue();
             for (; at < end && budget > 0; at++, budget--) {
-                evaluate(world.disks().byNode().chunk(node, at));
+                evaluate(world.disks().byDisk().chunk(node, at));
             }
             if (at < end) {
                 scans.put(node, at);
@@ -157,7 +157,7 @@ final class SimChunkPartitions {
     private void retireSpare(int chunk, ChunkRow row) {
         for (ShardHolder copy : world.rules().spare(row, down)) {
             ShardId shard = new ShardId(world.shape().id(chunk), copy.index());
-            ShardEvent event = new ShardRetired(shard, copy.node(), world.nowMs());
+            ShardEvent event = new ShardRetired(shard, copy.disk(), world.nowMs());
             world.log().write(Topic.RETIRED, SimContext.partition(chunk), () -> fold(event));
         }
     }

@@ -1,7 +1,7 @@
 package io.cyxcloud.simulator;
 
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import java.util.function.Supplier;
 
 /** The state shared by the components of one simulation. Not thread-safe. */
@@ -33,7 +33,7 @@ record SimContext(
         return eventQueue.nowMs();
     }
 
-    SimNode node(NodeId id) {
+    SimNode node(DiskId id) {
         return fleet.node(id);
     }
 }

@@ -20,7 +20,7 @@ final class SimDisks {
     private final CodeTable code;
     private final int total;
     private final ShardTable places;
-    private final NodeChunks byNode = new NodeChunks();
+    private final NodeChunks byDisk = new NodeChunks();
     private final Map<Long, Long> corruptedMs = new HashMap<>();
 
     /** Per chunk. Shards on temporarily unavailable nodes count. */
@@ -48,7 +48,7 @@ final class SimDisks {
         for (int chunk = 0; chunk < availableCounts.length; chunk++) {
             availableCounts[chunk] = (byte) total;
             for (int index = 0; index < total; index++) {
-                byNode.add(placed[chunk * total + index], chunk);
+                byDisk.add(placed[chunk * total + index], chunk);
             }
         }
     }
@@ -56,8 +56,8 @@ final class SimDisks {
     /**
      * Returns the chunks that have or had a shard on each node. A chunk may appear more than once.
      */
-    NodeChunks byNode() {
-        return byNode;
+    NodeChunks byDisk() {
+        return byDisk;
     }
 
     boolean has(int chunk, int index, SimNode node) {
@@ -91,7 +91,7 @@ final class SimDisks {
             measured.restored(total - Integer.bitCount(before), agenda.nowMs() - lostMs);
         }
         if (places.set(chunk, index, node.number, true)) {
-            byNode.add(node.number, chunk);
+            byDisk.add(node.number, chunk);
         }
         count(chunk);
     }
@@ -99,8 +99,8 @@ final class SimDisks {
     /** Loses one disk of a node, or {@link #ALL}, and returns the lost copies. */
     List<ShardCopy> lose(SimNode node, int disk) {
         List<ShardCopy> lost = new ArrayList<>();
-        for (int i = 0; i < byNode.count(node.number); i++) {
-            int chunk = byNode.chunk(node.number, i);
+        for (int i = 0; i < byDisk.count(node.number); i++) {
+            int chunk = byDisk.chunk(node.number, i);
             if (disk == ALL || node.diskOf(chunk) == disk) {
                 List<ShardCopy> here = new ArrayList<>();
                 places.forEach(

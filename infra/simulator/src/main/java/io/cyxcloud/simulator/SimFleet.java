@@ -1,7 +1,7 @@
 package io.cyxcloud.simulator;
 
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskLocation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,18 +11,18 @@ import java.util.Map;
 final class SimFleet {
     private final SimulationPlan plan;
     private final List<SimNode> nodes = new ArrayList<>();
-    private final Map<NodeId, SimNode> byId = new HashMap<>();
+    private final Map<DiskId, SimNode> byId = new HashMap<>();
 
     SimFleet(SimulationPlan plan, long nowMs) {
         this.plan = plan;
         for (int i = 0; i < plan.nodes(); i++) {
             int datacenter = i % plan.datacenters();
             int rack = i / plan.datacenters() % plan.racks();
-            add(new NodeLocation("dc" + (datacenter + 1), "rack" + (rack + 1)), nowMs);
+            add(new DiskLocation("dc" + (datacenter + 1), "rack" + (rack + 1)), nowMs);
         }
     }
 
-    SimNode add(NodeLocation location, long nowMs) {
+    SimNode add(DiskLocation location, long nowMs) {
         SimNode node = new SimNode(nodes.size(), location, plan.disks(), nowMs);
         nodes.add(node);
         byId.put(node.id, node);
@@ -37,7 +37,7 @@ final class SimFleet {
         return nodes.get(number);
     }
 
-    SimNode node(NodeId id) {
+    SimNode node(DiskId id) {
         SimNode node = byId.get(id);
         if (node == null) {
             throw new IllegalStateException("unknown node " + id);

@@ -1,10 +1,10 @@
 package io.cyxcloud.simulator;
 
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.NodeEvent;
+import io.cyxcloud.events.disk.DiskEvent;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.placement.membership.core.MembershipDecider;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,7 +37,7 @@ final class SimHeartbeats {
     /** Receives membership decisions. */
     interface Listener {
         /** Called with node events that have been applied to the cluster map. */
-        void decided(List<NodeEvent> events);
+        void decided(List<DiskEvent> events);
 
         /** Called after each tick. */
         void ticked();
@@ -146,7 +146,7 @@ final class SimHeartbeats {
         }
     }
 
-    private void publish(List<NodeEvent> events) {
+    private void publish(List<DiskEvent> events) {
         if (!events.isEmpty()) {
             awakeUntilMs = Math.max(awakeUntilMs, agenda.nowMs() + MARGIN_MS);
             listener.decided(events);
@@ -202,7 +202,7 @@ final class SimHeartbeats {
     /** Returns whether the cluster map matches the true state of every node. */
     boolean isSettled() {
         List<SimNode> known = new ArrayList<>();
-        for (NodeInfo info : map().nodes()) {
+        for (DiskInfo info : map().disks()) {
             SimNode node = fleet.node(info.id());
             known.add(node);
             if (info.health() != health(node)) {
@@ -212,10 +212,10 @@ final class SimHeartbeats {
         return known.size() == fleet.nodes().size();
     }
 
-    private static NodeHealth health(SimNode node) {
+    private static DiskHealth health(SimNode node) {
         if (!node.reachesLog()) {
-            return NodeHealth.FAILED;
+            return DiskHealth.FAILED;
         }
-        return node.isDegraded() ? NodeHealth.DEGRADED : NodeHealth.HEALTHY;
+        return node.isDegraded() ? DiskHealth.DEGRADED : DiskHealth.HEALTHY;
     }
 }

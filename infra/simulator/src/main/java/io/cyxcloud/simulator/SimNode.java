@@ -1,8 +1,8 @@
 package io.cyxcloud.simulator;
 
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskLocation;
 import java.util.Arrays;
 
 /** The true state of a simulated node, regardless of how the cluster sees it. Not thread-safe. */
@@ -14,9 +14,9 @@ final class SimNode {
     private static final int SLOW_FACTOR = 10;
 
     final int number;
-    final NodeId id;
-    final NodeLocation location;
-    final NodeEndpoint endpoint;
+    final DiskId id;
+    final DiskLocation location;
+    final DiskEndpoint endpoint;
 
     /** Indexed by disk; {@link Long#MAX_VALUE} if the disk was never lost. */
     private final long[] diskLostMs;
@@ -31,11 +31,11 @@ final class SimNode {
     private long startedMs;
     private long lostMs = Long.MAX_VALUE;
 
-    SimNode(int number, NodeLocation location, int disks, long startedMs) {
+    SimNode(int number, DiskLocation location, int disks, long startedMs) {
         this.number = number;
-        this.id = new NodeId("n%05d".formatted(number));
+        this.id = new DiskId("n%05d".formatted(number));
         this.location = location;
-        this.endpoint = new NodeEndpoint("node" + number, PORT);
+        this.endpoint = new DiskEndpoint("node" + number, PORT);
         this.diskLostMs = new long[disks];
         this.diskEmpty = new boolean[disks];
         Arrays.fill(diskLostMs, Long.MAX_VALUE);

@@ -7,10 +7,10 @@ import io.cyxcloud.events.repair.RepairEvent.RepairCancelled;
 import io.cyxcloud.events.repair.RepairEvent.RepairFailed;
 import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.repair.ShardTarget;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
-import io.cyxcloud.placement.chunk.core.UnavailableNodes;
+import io.cyxcloud.placement.chunk.core.UnavailableDisks;
 import io.cyxcloud.simulator.HistoryDigest.Kind;
 import io.cyxcloud.simulator.SimLog.Topic;
 import java.util.ArrayDeque;
@@ -67,7 +67,7 @@ final class SimRepairAgents {
 
     private final SimContext world;
     private final SimShardEvents shardEvents;
-    private final Supplier<Set<NodeId>> down;
+    private final Supplier<Set<DiskId>> down;
     private final BiConsumer<Integer, RepairEvent> reader;
     private final List<Agent> agents = new ArrayList<>();
 
@@ -80,7 +80,7 @@ final class SimRepairAgents {
     SimRepairAgents(
             SimContext world,
             SimShardEvents shardEvents,
-            Supplier<Set<NodeId>> down,
+            Supplier<Set<DiskId>> down,
             BiConsumer<Integer, RepairEvent> reader) {
         this.world = world;
         this.shardEvents = shardEvents;
@@ -150,7 +150,7 @@ final class SimRepairAgents {
                             ChunkHealthEvaluator.locate(
                                     command.shard().chunk(),
                                     world.rows().chunk(job.chunk),
-                                    UnavailableNodes.down(down.get()));
+                                    UnavailableDisks.down(down.get()));
                     List<ShardTarget> requested = new ArrayList<>();
                     for (ShardTarget target : command.targets()) {
                         if (location.isPresent()
@@ -208,7 +208,7 @@ final class SimRepairAgents {
         long bytes = (long) world.plan().shardSizeBytes() * (read + requested.size());
         world.measurements().readBytes += (long) world.plan().shardSizeBytes() * read;
         int slow =
-                requested.stream().mapToInt(t -> world.node(t.node()).slowFactor()).max().orElse(1);
+                requested.stream().mapToInt(t -> world.node(t.disk()).slowFactor()).max().orElse(1);
         long tookMs = 5 + bytes * 1_000 / world.plan().repairBytesPerSecond() * slow;
         later(agent, tookMs, () -> push(agent, job, requested));
     }
@@ -216,7 +216,7 @@ final class SimRepairAgents {
     private void push(Agent agent, Job job, List<ShardTarget> requested) {
         boolean anyFailed = false;
         for (ShardTarget target : requested) {
-            SimNode node = world.node(target.node());
+            SimNode node = world.node(target.disk());
             if (node.isUp()) {
                 store(agent, job, target, node);
             } else {
@@ -233,7 +233,7 @@ final class SimRepairAgents {
                 () -> {
                     requested.stream()
                             .filter(t ->
-                                    !world.disks().has(job.chunk, t.index(), world.node(t.node())))
+                                    !world.disks().has(job.chunk, t.index(), world.node(t.disk())))
                             .forEach(target -> fail(agent, job, target));
                     finish(agent, job);
                 });
@@ -252,8 +252,8 @@ final class SimRepairAgents {
                 job,
                 new ShardRelocated(
                         new ShardId(job.command.shard().chunk(), target.index()),
-                        target.node(),
-                        target.node(),
+                        target.disk(),
+                        target.disk(),
                         world.nowMs()));
     }
 
@@ -264,7 +264,7 @@ final class SimRepairAgents {
                 job,
                 new RepairFailed(
                         new ShardId(job.command.shard().chunk(), target.index()),
-                        target.node(),
+                        target.disk(),
                         job.command.attempt(),
                         "simulated",
                         world.nowMs()));
@@ -273,7 +273,7 @@ final class SimRepairAgents {
     private RepairCancelled cancelled(RepairScheduled command, ShardTarget target) {
         return new RepairCancelled(
                 new ShardId(command.shard().chunk(), target.index()),
-                target.node(),
+                target.disk(),
                 command.attempt(),
                 "the shard is no longer missing",
                 world.nowMs());

@@ -271,7 +271,7 @@ final class SimRepairProcessor {
     private static long fingerprint(RepairScheduled command) {
         long print = 0;
         for (ShardTarget target : command.targets()) {
-            print = print * 1_000_003 + target.index() * 65_536L + RowShape.number(target.node());
+            print = print * 1_000_003 + target.index() * 65_536L + RowShape.number(target.disk());
         }
         return print;
     }

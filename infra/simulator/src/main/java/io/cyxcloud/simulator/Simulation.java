@@ -1,11 +1,11 @@
 package io.cyxcloud.simulator;
 
-import io.cyxcloud.events.node.NodeEvent;
+import io.cyxcloud.events.disk.DiskEvent;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.placement.selection.core.Placement;
 import io.cyxcloud.placement.selection.core.PlacementChoice.Chosen;
-import io.cyxcloud.placement.selection.core.PlacementChoice.TooFewNodes;
+import io.cyxcloud.placement.selection.core.PlacementChoice.TooFewDisks;
 import io.cyxcloud.repair.core.RepairLoad;
 import io.cyxcloud.simulator.HistoryDigest.Kind;
 import io.cyxcloud.simulator.SimLog.Topic;
@@ -49,7 +49,7 @@ public final class Simulation {
     private final SimHeartbeats heartbeats;
     private final KeyedRandom chance;
     private @Nullable SimChunkPartitions chunks;
-    private List<NodeId> down = List.of();
+    private List<DiskId> down = List.of();
 
     public Simulation(SimulationPlan plan) {
         this(plan, ProductionRules::new, true, false);
@@ -84,7 +84,7 @@ public final class Simulation {
                         everyHeartbeat,
                         new SimHeartbeats.Listener() {
                             @Override
-                            public void decided(List<NodeEvent> events) {
+                            public void decided(List<DiskEvent> events) {
                                 Simulation.this.decided(events);
                             }
 
@@ -109,7 +109,7 @@ public final class Simulation {
     public SimulationOutcome run(Consumer<String> progress) {
         heartbeats.expectChangeAt(BEGIN_MS);
         runUntil(BEGIN_MS + 2 * SimHeartbeats.MARGIN_MS, _ -> {});
-        if (heartbeats.map().nodes().size() != plan.nodes()) {
+        if (heartbeats.map().disks().size() != plan.nodes()) {
             throw new SimInvariantViolation(
                     SimInvariant.DETECTION, agenda.nowMs(), "not all nodes joined");
         }
@@ -199,12 +199,12 @@ public final class Simulation {
                 plan, measured, drawn.size(), history.count(), history.digest(), quietMs);
     }
 
-    private void decided(List<NodeEvent> events) {
-        for (NodeEvent event : events) {
+    private void decided(List<DiskEvent> events) {
+        for (DiskEvent event : events) {
             history.add(
                     Kind.NODE_EVENT,
                     agenda.nowMs(),
-                    RowShape.number(event.node()),
+                    RowShape.number(event.disk()),
                     event.getClass().getSimpleName().hashCode(),
                     heartbeats.map().epoch());
         }
@@ -213,10 +213,10 @@ public final class Simulation {
             return;
         }
         membershipChecker.decided(events, heartbeats);
-        List<NodeId> now = rules.down(heartbeats.map());
+        List<DiskId> now = rules.down(heartbeats.map());
         if (!now.equals(down)) {
             down = now;
-            log.write(Topic.NODES_DOWN, 0, () -> plane.nodesDown(now));
+            log.write(Topic.NODES_DOWN, 0, () -> plane.disksDown(now));
         }
     }
 
@@ -234,10 +234,10 @@ public final class Simulation {
                 case Chosen chosen -> {
                     for (int index = 0; index < total; index++) {
                         placed[chunk * total + index] =
-                                (short) RowShape.number(chosen.nodes().get(index).id());
+                                (short) RowShape.number(chosen.disks().get(index).id());
                     }
                 }
-                case TooFewNodes(String detail) -> throw new IllegalArgumentException(detail);
+                case TooFewDisks(String detail) -> throw new IllegalArgumentException(detail);
             }
         }
         return placed;

@@ -11,18 +11,18 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.ShardHolder;
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.NodeEvent;
+import io.cyxcloud.events.disk.DiskEvent;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.repair.RepairEvent.RepairFailed;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.placement.chunk.core.ChunkTransition;
 import io.cyxcloud.placement.membership.core.MembershipDecider;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
@@ -88,7 +88,7 @@ enum InjectedDefect {
                         TaskRepairLoad load,
                         long now) {
                     RepairRow free =
-                            row.withEnded(row.failedNodes(), row.notBeforeMs(), row.dueMs());
+                            row.withEnded(row.failedDisks(), row.notBeforeMs(), row.dueMs());
                     return super.decide(chunk, free, cluster, load, now);
                 }
             }),
@@ -156,11 +156,11 @@ enum InjectedDefect {
     A_NODE_THAT_RETURNS_IS_NOT_NOTICED(plan ->
             new ProductionRules(plan) {
                 @Override
-                List<NodeEvent> observed(
+                List<DiskEvent> observed(
                         MembershipDecider membership, Heartbeat heartbeat, long now) {
                     boolean isFailed =
-                            membership.map().node(heartbeat.node()).stream()
-                                    .anyMatch(node -> node.health() == NodeHealth.FAILED);
+                            membership.map().disk(heartbeat.disk()).stream()
+                                    .anyMatch(node -> node.health() == DiskHealth.FAILED);
                     return isFailed ? List.of() : super.observed(membership, heartbeat, now);
                 }
             }),
@@ -176,7 +176,7 @@ enum InjectedDefect {
                 @Override
                 RepairCluster cluster(ClusterMap map) {
                     return super.cluster(
-                            with(map, n -> n.health() == NodeHealth.DEGRADED ? healthy(n) : n));
+                            with(map, n -> n.health() == DiskHealth.DEGRADED ? healthy(n) : n));
                 }
             }),
     A_SUSPECTED_NODE_IS_A_TARGET(plan ->
@@ -184,7 +184,7 @@ enum InjectedDefect {
                 @Override
                 RepairCluster cluster(ClusterMap map) {
                     return super.cluster(
-                            with(map, n -> n.health() == NodeHealth.SUSPECTED ? healthy(n) : n));
+                            with(map, n -> n.health() == DiskHealth.SUSPECTED ? healthy(n) : n));
                 }
             }),
     THE_MAP_IS_STALE(plan ->
@@ -262,9 +262,9 @@ enum InjectedDefect {
                             with(
                                     map,
                                     node ->
-                                            new NodeInfo(
+                                            new DiskInfo(
                                                     node.id(),
-                                                    new NodeLocation("of-" + node.id(), "rack"),
+                                                    new DiskLocation("of-" + node.id(), "rack"),
                                                     node.endpoint(),
                                                     node.capacityBytes(),
                                                     node.health())));
@@ -290,7 +290,7 @@ enum InjectedDefect {
                 RepairRow applyOutcome(RepairRow row, RepairEvent event, long now) {
                     RepairRow after = super.applyOutcome(row, event, now);
                     return row.inFlight() != null && after.inFlight() == null
-                            ? after.withEnded(after.failedNodes(), 0, now)
+                            ? after.withEnded(after.failedDisks(), 0, now)
                             : after;
                 }
             }),
@@ -318,14 +318,14 @@ enum InjectedDefect {
     RETIRES_ONLY_AVAILABLE_COPY(plan ->
             new ProductionRules(plan) {
                 @Override
-                List<ShardHolder> spare(ChunkRow row, Set<NodeId> down) {
+                List<ShardHolder> spare(ChunkRow row, Set<DiskId> down) {
                     return super.spare(row, Set.of());
                 }
             }),
     SPARE_COPIES_STAY(plan ->
             new ProductionRules(plan) {
                 @Override
-                List<ShardHolder> spare(ChunkRow row, Set<NodeId> down) {
+                List<ShardHolder> spare(ChunkRow row, Set<DiskId> down) {
                     return List.of();
                 }
             }),
@@ -341,7 +341,7 @@ enum InjectedDefect {
                             row,
                             twice
                                     ? new ShardMissing(
-                                            event.shard(), event.node(), "", event.atMs())
+                                            event.shard(), event.disk(), "", event.atMs())
                                     : event);
                 }
             }),
@@ -349,7 +349,7 @@ enum InjectedDefect {
             new ProductionRules(plan) {
                 @Override
                 ChunkTransition healthUpdate(
-                        ChunkId chunk, ChunkRow before, ChunkRow after, Set<NodeId> down) {
+                        ChunkId chunk, ChunkRow before, ChunkRow after, Set<DiskId> down) {
                     ChunkTransition update = super.healthUpdate(chunk, before, after, down);
                     return new ChunkTransition(
                             update.row(),
@@ -365,7 +365,7 @@ enum InjectedDefect {
             new ProductionRules(plan) {
                 @Override
                 ChunkTransition healthUpdate(
-                        ChunkId chunk, ChunkRow before, ChunkRow after, Set<NodeId> down) {
+                        ChunkId chunk, ChunkRow before, ChunkRow after, Set<DiskId> down) {
                     ChunkTransition update = super.healthUpdate(chunk, before, after, down);
                     List<ChunkEvent> events = new ArrayList<>(update.events());
                     update.events()
@@ -381,16 +381,16 @@ enum InjectedDefect {
     FAILED_NODES_COUNT_AS_UP(plan ->
             new ProductionRules(plan) {
                 @Override
-                List<NodeId> down(ClusterMap map) {
+                List<DiskId> down(ClusterMap map) {
                     return List.of();
                 }
             }),
     DOWN_NODES_STAY_DOWN(plan ->
             new ProductionRules(plan) {
-                private final Set<NodeId> ever = new TreeSet<>();
+                private final Set<DiskId> ever = new TreeSet<>();
 
                 @Override
-                List<NodeId> down(ClusterMap map) {
+                List<DiskId> down(ClusterMap map) {
                     ever.addAll(super.down(map));
                     return List.copyOf(ever);
                 }
@@ -447,16 +447,16 @@ enum InjectedDefect {
                 emitted.chunk(), emitted.missing(), emitted.availableCount() + 1, emitted.layout());
     }
 
-    private static ClusterMap with(ClusterMap map, UnaryOperator<NodeInfo> change) {
-        return new ClusterMap(map.epoch(), map.nodes().stream().map(change).toList());
+    private static ClusterMap with(ClusterMap map, UnaryOperator<DiskInfo> change) {
+        return new ClusterMap(map.epoch(), map.disks().stream().map(change).toList());
     }
 
-    private static NodeInfo healthy(NodeInfo node) {
-        return new NodeInfo(
+    private static DiskInfo healthy(DiskInfo node) {
+        return new DiskInfo(
                 node.id(),
                 node.location(),
                 node.endpoint(),
                 node.capacityBytes(),
-                NodeHealth.HEALTHY);
+                DiskHealth.HEALTHY);
     }
 }

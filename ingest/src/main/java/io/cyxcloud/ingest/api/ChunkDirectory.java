@@ -2,15 +2,15 @@ package io.cyxcloud.ingest.api;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Chooses nodes for new chunks and locates existing ones. Thread-safe; calls may block. */
+/** Chooses disks for new chunks and locates existing ones. Thread-safe; calls may block. */
 public interface ChunkDirectory {
     /**
      * Returns the class with the scheme that a new stream must use for all its chunks. Does not
@@ -21,19 +21,19 @@ public interface ChunkDirectory {
     }
 
     /**
-     * Chooses the nodes for a new chunk, for exactly the given class's scheme.
+     * Chooses the disks for a new chunk, for exactly the given class's scheme.
      *
-     * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_NODES} if the cluster lacks k
-     *     + m distinct nodes within the storage class's limits
+     * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_DISKS} if the cluster lacks k
+     *     + m distinct disks within the storage class's limits
      */
     ChunkTarget choose(ChunkId chunk, StorageClass storageClass);
 
     /**
-     * Returns the nodes, by shard index, on which a chunk would be placed now, or an empty list if
+     * Returns the disks, by shard index, on which a chunk would be placed now, or an empty list if
      * that is unknown. They store the chunk unless the cluster map has changed or a shard was
      * redirected. Needs no query and does not block.
      */
-    default List<NodeInfo> predict(ChunkId chunk, StorageClass storageClass) {
+    default List<DiskInfo> predict(ChunkId chunk, StorageClass storageClass) {
         return List.of();
     }
 
@@ -56,13 +56,13 @@ public interface ChunkDirectory {
         return System.currentTimeMillis();
     }
 
-    /** Returns the node's entry in the current cluster map. */
-    Optional<NodeInfo> node(NodeId id);
+    /** Returns the disk's entry in the current cluster map. */
+    Optional<DiskInfo> disk(DiskId id);
 
     /**
      * Checks that a chunk of the class could be placed now.
      *
-     * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_NODES} or {@code
+     * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_DISKS} or {@code
      *     STORAGE_FULL}
      */
     default void requireWritable(StorageClass requested) {

@@ -1,7 +1,7 @@
 package io.cyxcloud.ingest.api;
 
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.FailureDomain;
-import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.SpreadLimits;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.error.IngestException;
@@ -9,59 +9,59 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The target nodes for a new chunk's shards.
+ * The target disks for a new chunk's shards.
  *
  * @param mapEpoch epoch of the cluster map used for the placement
- * @param nodes k + m distinct nodes, where shard i goes to node i; some may not currently accept
+ * @param disks k + m distinct disks, where shard i goes to disk i; some may not currently accept
  *     shards
- * @param alternates fallback nodes, in placement order, for shards that their primary node does not
+ * @param alternates fallback disks, in placement order, for shards that their primary disk does not
  *     accept
- * @param limits the limits that the nodes satisfy. A redirect never exceeds the limit of a host
+ * @param limits the limits that the disks satisfy. A redirect never exceeds the limit of a host
  */
 public record ChunkTarget(
-        long mapEpoch, List<NodeInfo> nodes, List<NodeInfo> alternates, SpreadLimits limits) {
+        long mapEpoch, List<DiskInfo> disks, List<DiskInfo> alternates, SpreadLimits limits) {
     public ChunkTarget {
-        nodes = List.copyOf(nodes);
+        disks = List.copyOf(disks);
         alternates = List.copyOf(alternates);
     }
 
     /** Creates a target whose shards may be redirected to any alternate. */
-    public ChunkTarget(long mapEpoch, List<NodeInfo> nodes, List<NodeInfo> alternates) {
-        this(mapEpoch, nodes, alternates, SpreadLimits.NONE);
+    public ChunkTarget(long mapEpoch, List<DiskInfo> disks, List<DiskInfo> alternates) {
+        this(mapEpoch, disks, alternates, SpreadLimits.NONE);
     }
 
-    /** Returns the number of primary nodes that are full. */
+    /** Returns the number of primary disks that are full. */
     public int fullCount() {
-        return (int) nodes.stream().filter(NodeInfo::full).count();
+        return (int) disks.stream().filter(DiskInfo::full).count();
     }
 
-    /** Returns how many shards the accepting nodes, including alternates, can store. */
+    /** Returns how many shards the accepting disks, including alternates, can store. */
     public int usableCount() {
-        List<NodeInfo> usable = new ArrayList<>(nodes);
-        usable.removeIf(node -> !node.health().acceptsShards());
-        for (int i = 0; i < alternates.size() && usable.size() < nodes.size(); i++) {
-            NodeInfo node = alternates.get(i);
-            if (node.health().acceptsShards()
-                    && FailureDomain.HOST.countWith(node, usable) < limits.host()) {
-                usable.add(node);
+        List<DiskInfo> usable = new ArrayList<>(disks);
+        usable.removeIf(disk -> !disk.health().acceptsShards());
+        for (int i = 0; i < alternates.size() && usable.size() < disks.size(); i++) {
+            DiskInfo disk = alternates.get(i);
+            if (disk.health().acceptsShards()
+                    && FailureDomain.HOST.countWith(disk, usable) < limits.host()) {
+                usable.add(disk);
             }
         }
         return usable.size();
     }
 
     /**
-     * Checks that enough of the nodes can accept a shard of the class.
+     * Checks that enough of the disks can accept a shard of the class.
      *
-     * @throws IngestException {@code TOO_FEW_NODES} or {@code STORAGE_FULL}
+     * @throws IngestException {@code TOO_FEW_DISKS} or {@code STORAGE_FULL}
      */
     public void requireQuorum(StorageClass storageClass) {
         int quorum = storageClass.scheme().writeQuorum();
         if (usableCount() < quorum) {
             if (usableCount() + fullCount() >= quorum) {
-                throw IngestException.nodesFull(fullCount());
+                throw IngestException.disksFull(fullCount());
             }
             throw new IngestException(
-                    IngestException.Kind.TOO_FEW_NODES,
+                    IngestException.Kind.TOO_FEW_DISKS,
                     "%d of %d shards must be stored, only %d disks can accept one"
                             .formatted(quorum, storageClass.scheme().totalShards(), usableCount()));
         }

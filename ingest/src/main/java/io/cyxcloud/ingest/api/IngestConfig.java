@@ -11,17 +11,17 @@ import io.cyxcloud.ingest.core.ChunkSizing;
  * @param inlineSizeBytesMax bodies up to this size are stored inline in the event log; at most 64
  *     KiB
  * @param bytesInFlightMax memory budget for stripes being written or read, across all streams
- * @param stripesInFlightMax maximum stripes of one chunk that a node has been sent and has not
+ * @param stripesInFlightMax maximum stripes of one chunk that a disk has been sent and has not
  *     consumed; also sets how far a read prefetches
  * @param coresMax maximum stripes that are encoded and hashed concurrently, across all streams
  * @param admissionTimeoutMs how long a stream waits for memory from {@code bytesInFlightMax} before
- *     it is rejected; should exceed the timeout of a shard request, for which a hung node can hold
+ *     it is rejected; should exceed the timeout of a shard request, for which a hung disk can hold
  *     that memory
  * @param hedgeDelayMinMs minimum delay before a shard read is hedged
  * @param hedgeDelayMaxMs maximum delay before a shard read is hedged
  * @param leaseMs time from a stream's start within which it must be committed, or it is
  *     garbage-collected
- * @param stallGraceMs how long writers wait for a node to catch up before they continue without it;
+ * @param stallGraceMs how long writers wait for a disk to catch up before they continue without it;
  *     should be below {@code admissionTimeoutMs}
  */
 public record IngestConfig(

@@ -2,7 +2,7 @@ package io.cyxcloud.ingest.api;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -11,11 +11,11 @@ import java.util.Map;
 public interface ShardRebuilder {
     /** The result for one shard. */
     sealed interface Outcome {
-        /** The target node already had the shard, and its content matches its hash. */
+        /** The target disk already had the shard, and its content matches its hash. */
         record Intact(int sizeBytes, Bytes blake3) implements Outcome {}
 
         /**
-         * The shard was copied or reconstructed and is durable on the target node.
+         * The shard was copied or reconstructed and is durable on the target disk.
          *
          * @param sources indexes of the shards read for all shards reconstructed together; empty if
          *     the shard was copied
@@ -26,28 +26,28 @@ public interface ShardRebuilder {
             }
         }
 
-        /** The target node did not respond or did not store the shard. */
+        /** The target disk did not respond or did not store the shard. */
         record Failed(String reason) implements Outcome {}
 
         /**
-         * The reconstructed shard does not match the hash recorded on the target node. Either that
+         * The reconstructed shard does not match the hash recorded on the target disk. Either that
          * record is wrong, or a source shard is wrong despite matching its own hash. The shard was
-         * not pushed. It must not be pushed to another node either, because that node could not
+         * not pushed. It must not be pushed to another disk either, because that disk could not
          * detect the mismatch.
          */
         record HashMismatch(String reason) implements Outcome {}
     }
 
     /**
-     * Ensures that each target node stores its shard. A shard is copied if another node has a copy
+     * Ensures that each target disk stores its shard. A shard is copied if another disk has a copy
      * that matches its hash. All remaining shards are reconstructed from a single read of the
      * source shards.
      *
-     * @param targets the target node by shard index; not empty
+     * @param targets the target disk by shard index; not empty
      * @return the outcome by shard index
      * @throws io.cyxcloud.ingest.error.IngestException {@code UNREADABLE} if the reachable shards
      *     are not enough for reconstruction, or {@code OVERLOADED}
      */
-    Map<Integer, Outcome> rebuild(ChunkLocation location, Map<Integer, NodeInfo> targets)
+    Map<Integer, Outcome> rebuild(ChunkLocation location, Map<Integer, DiskInfo> targets)
             throws IOException;
 }

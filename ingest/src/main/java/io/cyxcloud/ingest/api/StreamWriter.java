@@ -20,7 +20,7 @@ public interface StreamWriter {
      * returns at the start.
      *
      * @param lengthBytes the expected body length, or {@link #UNKNOWN_LENGTH}
-     * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_NODES} (before the body is
+     * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_DISKS} (before the body is
      *     read, if already known), {@code OVERLOADED} or {@code KEY}
      * @throws IOException if the source throws it; an {@code EOFException} if the body is shorter
      *     than {@code lengthBytes}, a {@code ProtocolException} if it is longer
@@ -55,9 +55,9 @@ public interface StreamWriter {
     }
 
     /**
-     * Checks that the current cluster map has enough nodes for a write to this storage class.
+     * Checks that the current cluster map has enough disks for a write to this storage class.
      *
-     * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_NODES}
+     * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_DISKS}
      */
     void requireWritable(StorageClass storageClass);
 }

@@ -21,7 +21,7 @@ public record ChunkGeometry(int plainBytes) {
     public static final int ENCRYPTED_SEGMENT_BYTES = SEGMENT_BYTES + TAG_BYTES;
 
     /**
-     * Keeps a read of one shard, rounded to blocks, within the size that nodes take from a pool.
+     * Keeps a read of one shard, rounded to blocks, within the size that disks take from a pool.
      */
     private static final int SHARD_READ_BYTES = 640 << 10;
 

@@ -46,8 +46,8 @@ public sealed interface ChunkSizing {
 
     /**
      * Uses chunks of 32 MiB. A stream of unknown length starts with smaller chunks, which double as
-     * shown in {@link ChunkSizes}, because nodes reserve space for a whole shard. A slow client
-     * gets smaller chunks throughout, because a node that restarts loses the shards of open chunks.
+     * shown in {@link ChunkSizes}, because disks reserve space for a whole shard. A slow client
+     * gets smaller chunks throughout, because a disk that restarts loses the shards of open chunks.
      *
      * @param openMsMax the longest that a chunk may take at the speed of the client's first MiB
      */

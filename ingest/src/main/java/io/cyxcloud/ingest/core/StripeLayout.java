@@ -23,7 +23,7 @@ public record StripeLayout(int dataShards, int shardBytes, int cellBytes) {
     /** A stream of up to this many bytes is one stripe, with room for its tags and a label. */
     public static final int ONE_STRIPE_BYTES = 1 << 20;
 
-    /** Nodes checksum shards in blocks of this size, and accept pieces of whole blocks. */
+    /** Disks checksum shards in blocks of this size, and accept pieces of whole blocks. */
     private static final int BLOCK_BYTES = 64 << 10;
 
     public StripeLayout {

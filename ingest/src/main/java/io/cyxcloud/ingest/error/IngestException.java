@@ -6,9 +6,9 @@ public final class IngestException extends RuntimeException {
 
     /** The cause of the failure. */
     public enum Kind {
-        /** Too few nodes are available for a write quorum. */
-        TOO_FEW_NODES,
-        /** Node disks or the disk of the event log are full; the message names the remedy. */
+        /** Too few disks are available for a write quorum. */
+        TOO_FEW_DISKS,
+        /** Shard disks or the disk of the event log are full; the message names the remedy. */
         STORAGE_FULL,
         /** Too few shards of a chunk are reachable to decode it. */
         UNREADABLE,
@@ -42,10 +42,10 @@ public final class IngestException extends RuntimeException {
     }
 
     /**
-     * Returns the exception for a write that failed because {@code fullCount} required nodes are
+     * Returns the exception for a write that failed because {@code fullCount} required disks are
      * full.
      */
-    public static IngestException nodesFull(long fullCount) {
+    public static IngestException disksFull(long fullCount) {
         return new IngestException(
                 Kind.STORAGE_FULL,
                 "The cluster's disks are full: %d of them have no space.".formatted(fullCount)

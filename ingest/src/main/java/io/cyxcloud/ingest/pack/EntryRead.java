@@ -4,7 +4,7 @@ import static io.cyxcloud.ingest.core.ChunkPlan.SEGMENT_BYTES;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.object.ObjectBody;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.ingest.api.BodySink;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.core.ChunkGeometry;
@@ -19,7 +19,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read of a packed body. It tries the expected nodes first, and looks up the pack's location
+ * One read of a packed body. It tries the expected disks first, and looks up the pack's location
  * only if they fail or are slow. Not thread-safe.
  */
 final class EntryRead implements ChunkReader.Verifier<ByteBuf> {
@@ -61,14 +61,14 @@ final class EntryRead implements ChunkReader.Verifier<ByteBuf> {
         int offset = body.offsetBytes() + ChunkGeometry.encryptedFrom(from);
         int length = cipher.encryptedBytes(from, to);
         if (location == null) {
-            PackNodes.Guess<NodeInfo> guess = parts.nodes().expected(body.pack(), body.shape());
+            PackDisks.Guess<DiskInfo> guess = parts.disks().expected(body.pack(), body.shape());
             ByteBuf plain =
                     guess == null
                             ? null
                             : parts.reader()
                                     .tryRead(
                                             guess.chunk(),
-                                            guess.nodes(),
+                                            guess.disks(),
                                             guess.shardSizeBytes(),
                                             offset,
                                             length,
@@ -98,7 +98,7 @@ final class EntryRead implements ChunkReader.Verifier<ByteBuf> {
                     IngestException.Kind.UNREADABLE,
                     "pack " + body.pack() + " has no placement in the event log");
         }
-        parts.nodes().record(found.getFirst());
+        parts.disks().record(found.getFirst());
         return found.getFirst();
     }
 

@@ -16,4 +16,4 @@ record PackDependencies(
         Semaphore entryBytes,
         PackQueue queue,
         ChunkReader reader,
-        PackNodes nodes) {}
+        PackDisks disks) {}

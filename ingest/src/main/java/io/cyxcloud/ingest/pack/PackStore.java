@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PackStore {
     /**
-     * An entry that is never committed keeps its pack until the lease ends, which also delays an
-     * erasure from it. The commits follow the write at once, so a short lease is enough.
+     * An entry that is never committed keeps its pack until the lease ends, which also delays a
+     * purge from it. The commits follow the write at once, so a short lease is enough.
      */
     public static final long LEASE_MS_MAX = 3_600_000;
 
@@ -65,7 +65,7 @@ public final class PackStore {
      * Stores the entries as a new pack and returns their bodies, in order, once it is durable.
      *
      * @param entries 1 to {@link PackShape#ENTRIES_MAX} entries of at most 16 MiB with their labels
-     * @throws IngestException {@code TOO_FEW_NODES}, {@code STORAGE_FULL}, {@code OVERLOADED} or
+     * @throws IngestException {@code TOO_FEW_DISKS}, {@code STORAGE_FULL}, {@code OVERLOADED} or
      *     {@code KEY}
      * @throws io.cyxcloud.events.log.LogUnavailableException if the placement was not appended
      */

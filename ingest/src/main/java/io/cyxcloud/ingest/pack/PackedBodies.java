@@ -64,7 +64,7 @@ public final class PackedBodies {
                                         budgetBytes / ENTRY_BUDGET_DIVISOR, 0, Integer.MAX_VALUE)),
                         new PackQueue(store::write, PACK_BYTES_MAX),
                         reader,
-                        new PackNodes(directory)),
+                        new PackDisks(directory)),
                 directory,
                 ring,
                 null);

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Reads the stored bytes of a chunk, including its padding, without any key. Shards that are
- * missing or on unresponsive nodes are reconstructed. Calls block. Not thread-safe.
+ * missing or on unresponsive disks are reconstructed. Calls block. Not thread-safe.
  */
 public final class ChunkContent {
     private final ChunkLocation location;
@@ -25,7 +25,7 @@ public final class ChunkContent {
      */
     public ChunkContent(ChunkLocation location, boolean pack, ReaderDependencies parts) {
         int dataShards = location.scheme().dataShards();
-        this.location = onResponsiveNodes(location, parts.directory());
+        this.location = onResponsiveDisks(location, parts.directory());
         this.layout =
                 pack
                         ? StripeLayout.ofOneStripe(dataShards, location.shardSizeBytes())
@@ -62,7 +62,7 @@ public final class ChunkContent {
         }
     }
 
-    private static ChunkLocation onResponsiveNodes(ChunkLocation at, ChunkDirectory directory) {
+    private static ChunkLocation onResponsiveDisks(ChunkLocation at, ChunkDirectory directory) {
         return new ChunkLocation(
                 at.chunk(),
                 at.storageClass(),
@@ -72,8 +72,8 @@ public final class ChunkContent {
                 at.shards().stream()
                         .filter(shard ->
                                 directory
-                                        .node(shard.node())
-                                        .filter(node -> node.health().isResponsive())
+                                        .disk(shard.disk())
+                                        .filter(disk -> disk.health().isResponsive())
                                         .isPresent())
                         .toList(),
                 at.health(),

@@ -2,7 +2,7 @@ package io.cyxcloud.ingest.read;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.CodeFamily;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.ingest.core.ShardRange;
 import io.cyxcloud.ingest.error.IngestException;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>A range is satisfied when its own bytes have arrived, or when the code family can reconstruct
  * it from the ranges received. If a range is not satisfied and no timely read of its own shard is
  * in flight, the fetch reads as many other shards as needed. A failed read of a shard is never
- * retried on the same node, so the fetch always terminates.
+ * retried on the same disk, so the fetch always terminates.
  */
 public final class ChunkFetch {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkFetch.class);
@@ -122,15 +122,15 @@ public final class ChunkFetch {
     }
 
     private void startReads() {
-        @Nullable NodeInfo[] nodes = new @Nullable NodeInfo[neededRanges.size()];
-        for (int i = 0; i < nodes.length; i++) {
-            nodes[i] = sources.best(neededRanges.get(i).index(), true, failed);
-            if (nodes[i] == null) {
+        @Nullable DiskInfo[] disks = new @Nullable DiskInfo[neededRanges.size()];
+        for (int i = 0; i < disks.length; i++) {
+            disks[i] = sources.best(neededRanges.get(i).index(), true, failed);
+            if (disks[i] == null) {
                 unavailable.add(neededRanges.get(i));
             }
         }
-        for (int i = 0; i < nodes.length; i++) {
-            var _ = read(neededRanges.get(i), nodes[i]);
+        for (int i = 0; i < disks.length; i++) {
+            var _ = read(neededRanges.get(i), disks[i]);
         }
         for (ShardRange needed : unavailable) {
             ensureReadsFor(needed);
@@ -201,8 +201,8 @@ public final class ChunkFetch {
     private boolean readOthers(ShardRange needed, BitSet expected, boolean likely) {
         BitSet candidates = new BitSet();
         for (int index = 0; index < family.totalShards(); index++) {
-            NodeInfo node = sources.best(index, likely, failed);
-            candidates.set(index, node != null && !isRequested(needed.ofShard(index), node));
+            DiskInfo disk = sources.best(index, likely, failed);
+            candidates.set(index, disk != null && !isRequested(needed.ofShard(index), disk));
         }
         candidates.clear(needed.index());
         Optional<BitSet> enough = family.sources(needed.index(), expected, candidates);
@@ -216,11 +216,11 @@ public final class ChunkFetch {
     }
 
     /**
-     * Starts a read, unless the node is null or the same read is already in flight. A range is
+     * Starts a read, unless the disk is null or the same read is already in flight. A range is
      * widened to the unavailable ranges that it mostly covers, so that one read serves them all.
      */
-    private boolean read(ShardRange range, @Nullable NodeInfo node) {
-        if (node == null || isRequested(range, node)) {
+    private boolean read(ShardRange range, @Nullable DiskInfo disk) {
+        if (disk == null || isRequested(range, disk)) {
             return false;
         }
         int offset = range.offset();
@@ -233,15 +233,15 @@ public final class ChunkFetch {
                 end = Math.max(end, other.end());
             }
         }
-        reads.start(new ShardRange(range.index(), offset, end - offset), node);
+        reads.start(new ShardRange(range.index(), offset, end - offset), disk);
         return true;
     }
 
-    private boolean isRequested(ShardRange range, NodeInfo node) {
+    private boolean isRequested(ShardRange range, DiskInfo disk) {
         for (ShardReads.Read read : reads.inFlight()) {
             if (read.range.index() == range.index()
                     && read.range.spans(range)
-                    && read.node.id().equals(node.id())) {
+                    && read.disk.id().equals(disk.id())) {
                 return true;
             }
         }
@@ -255,7 +255,7 @@ public final class ChunkFetch {
             pieces.add(new Piece(read.range, bytes));
             return;
         }
-        var copy = new ShardSources.Copy(read.range.index(), read.node.id());
+        var copy = new ShardSources.Copy(read.range.index(), read.disk.id());
         failed.add(copy);
         sources.suspect(copy);
         report(copy, response.failure());
@@ -265,12 +265,12 @@ public final class ChunkFetch {
         Throwable cause =
                 failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
         ShardId shard = new ShardId(location.chunk(), copy.index());
-        LOG.debug("failed to read {} from {}", shard, copy.node(), cause);
+        LOG.debug("failed to read {} from {}", shard, copy.disk(), cause);
         if (cause instanceof ShardException e) {
             switch (e.failure()) {
-                case NOT_FOUND -> parts.reports().missing(shard, copy.node());
+                case NOT_FOUND -> parts.reports().missing(shard, copy.disk());
                 case CORRUPT ->
-                        parts.reports().corrupt(shard, copy.node(), String.valueOf(e.getMessage()));
+                        parts.reports().corrupt(shard, copy.disk(), String.valueOf(e.getMessage()));
                 case BUSY, DISK_FULL, UNAVAILABLE, TIMEOUT, PROTOCOL, REJECTED -> {}
             }
         }

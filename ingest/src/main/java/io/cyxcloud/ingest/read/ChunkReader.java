@@ -2,7 +2,7 @@ package io.cyxcloud.ingest.read;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.ingest.core.ShardRange;
 import io.cyxcloud.ingest.core.StripeLayout;
 import io.cyxcloud.ingest.error.IngestException;
@@ -66,35 +66,35 @@ public final class ChunkReader {
     }
 
     /**
-     * Reads a range from the nodes that are expected to store it, without reconstruction or
+     * Reads a range from the disks that are expected to store it, without reconstruction or
      * reports.
      *
-     * @param dataNodes the expected nodes of at least the k data shards, by shard index
-     * @return null if a node is unresponsive, fails or takes longer than the hedge delay, or if the
+     * @param dataDisks the expected disks of at least the k data shards, by shard index
+     * @return null if a disk is unresponsive, fails or takes longer than the hedge delay, or if the
      *     verifier rejects the bytes; the caller then looks up the location and calls {@link #read}
      * @throws IngestException {@code OVERLOADED}
      */
     public <T> @Nullable T tryRead(
             ChunkId chunk,
-            List<NodeInfo> dataNodes,
+            List<DiskInfo> dataDisks,
             int shardSizeBytes,
             int offset,
             int lengthBytes,
             Verifier<T> verifier)
             throws IOException {
-        var layout = StripeLayout.ofOneStripe(dataNodes.size(), shardSizeBytes);
+        var layout = StripeLayout.ofOneStripe(dataDisks.size(), shardSizeBytes);
         List<ShardRange> ranges = ranges(layout, offset, lengthBytes);
         for (ShardRange range : ranges) {
-            if (!dataNodes.get(range.index()).health().isResponsive()) {
+            if (!dataDisks.get(range.index()).health().isResponsive()) {
                 return null;
             }
         }
         ShardReads reads = new ShardReads(chunk, parts);
-        FetchedRanges fetched = new FetchedRanges(dataNodes.size(), new BitSet());
+        FetchedRanges fetched = new FetchedRanges(dataDisks.size(), new BitSet());
         try (ByteBudget.Lease _ = parts.workspace().budget().acquire(lengthBytes);
                 ChunkPieces pieces = new ChunkPieces(fetched, layout, offset)) {
             for (ShardRange range : ranges) {
-                reads.start(range, dataNodes.get(range.index()));
+                reads.start(range, dataDisks.get(range.index()));
             }
             int receivedCount = 0;
             for (ShardReads.Response response : reads.await()) {

@@ -3,7 +3,7 @@ package io.cyxcloud.ingest.read;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.ingest.shards.ShardScan;
 import io.cyxcloud.shardstore.protocol.ShardStat;
@@ -44,25 +44,25 @@ final class CorruptShardFinder {
     private void exclude(ShardSources sources, Predicate<Verdict> isExcluded) {
         ChunkLocation location = sources.location();
         for (ShardLocation shard : location.shards()) {
-            NodeInfo node = parts.directory().node(shard.node()).orElse(null);
-            if (isExcluded.test(node == null ? Verdict.UNKNOWN : check(location, shard, node))) {
-                sources.exclude(new ShardSources.Copy(shard.index(), shard.node()));
+            DiskInfo disk = parts.directory().disk(shard.disk()).orElse(null);
+            if (isExcluded.test(disk == null ? Verdict.UNKNOWN : check(location, shard, disk))) {
+                sources.exclude(new ShardSources.Copy(shard.index(), shard.disk()));
             }
         }
     }
 
-    private Verdict check(ChunkLocation location, ShardLocation shard, NodeInfo node) {
+    private Verdict check(ChunkLocation location, ShardLocation shard, DiskInfo disk) {
         ShardId id = new ShardId(location.chunk(), shard.index());
         try {
-            ShardStat stat = parts.transport().stat(node, id).join();
-            Bytes hash = ShardScan.hash(parts.transport(), node, id, location.shardSizeBytes());
+            ShardStat stat = parts.transport().stat(disk, id).join();
+            Bytes hash = ShardScan.hash(parts.transport(), disk, id, location.shardSizeBytes());
             if (hash.equals(stat.blake3())) {
                 return Verdict.INTACT;
             }
         } catch (CompletionException e) {
             return Verdict.UNKNOWN;
         }
-        parts.reports().corrupt(id, node.id(), "the bytes read do not match the stored hash");
+        parts.reports().corrupt(id, disk.id(), "the bytes read do not match the stored hash");
         return Verdict.CORRUPT;
     }
 }

@@ -1,7 +1,7 @@
 package io.cyxcloud.ingest.read;
 
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.ingest.core.ShardRange;
 import io.netty.buffer.ByteBuf;
@@ -20,13 +20,13 @@ final class ShardReads {
     /** A read in flight. {@code late} is set once it has taken long enough to be hedged. */
     static final class Read {
         final ShardRange range;
-        final NodeInfo node;
+        final DiskInfo disk;
         private final CompletableFuture<ByteBuf> future;
         boolean late;
 
-        private Read(ShardRange range, NodeInfo node, CompletableFuture<ByteBuf> future) {
+        private Read(ShardRange range, DiskInfo disk, CompletableFuture<ByteBuf> future) {
             this.range = range;
-            this.node = node;
+            this.disk = disk;
             this.future = future;
         }
     }
@@ -53,12 +53,12 @@ final class ShardReads {
         return inFlight;
     }
 
-    void start(ShardRange range, NodeInfo node) {
+    void start(ShardRange range, DiskInfo disk) {
         long startNanos = System.nanoTime();
         lastActivityNanos = startNanos;
         ShardId shard = new ShardId(chunk, range.index());
-        var future = parts.transport().get(node, shard, range.offset(), range.length());
-        Read read = new Read(range, node, future);
+        var future = parts.transport().get(disk, shard, range.offset(), range.length());
+        Read read = new Read(range, disk, future);
         inFlight.add(read);
         var _ = future.whenComplete((bytes, e) -> arrive(new Response(read, bytes, e), startNanos));
     }

@@ -2,21 +2,21 @@ package io.cyxcloud.ingest.read;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ranks the nodes that may store each shard of a chunk. Nodes that acknowledged the shard come
- * before nodes that were only sent it. Nodes that the cluster map shows as unreachable, or that
+ * Ranks the disks that may store each shard of a chunk. Disks that acknowledged the shard come
+ * before disks that were only sent it. Disks that the cluster map shows as unreachable, or that
  * failed an earlier fetch, are a last resort. Serves consecutive fetches of one thread.
  */
 public final class ShardSources {
-    /** The copy of a shard on one node. */
-    public record Copy(int index, NodeId node) {}
+    /** The copy of a shard on one disk. */
+    public record Copy(int index, DiskId disk) {}
 
     private final ChunkLocation location;
     private final ChunkDirectory directory;
@@ -43,31 +43,31 @@ public final class ShardSources {
     }
 
     /**
-     * Returns the best node for a shard, or null if there is none.
+     * Returns the best disk for a shard, or null if there is none.
      *
-     * @param likely whether to choose among the nodes that are expected to respond, or the others
+     * @param likely whether to choose among the disks that are expected to respond, or the others
      * @param failed the copies that the calling fetch has already tried
      */
-    @Nullable NodeInfo best(int index, boolean likely, Set<Copy> failed) {
-        NodeInfo unacknowledged = null;
+    @Nullable DiskInfo best(int index, boolean likely, Set<Copy> failed) {
+        DiskInfo unacknowledged = null;
         for (ShardLocation shard : location.shards()) {
             if (shard.index() != index || contains(excluded, shard) || contains(failed, shard)) {
                 continue;
             }
-            NodeInfo node = directory.node(shard.node()).orElse(null);
-            if (node == null
-                    || likely != (node.health().isResponsive() && !contains(suspect, shard))) {
+            DiskInfo disk = directory.disk(shard.disk()).orElse(null);
+            if (disk == null
+                    || likely != (disk.health().isResponsive() && !contains(suspect, shard))) {
                 continue;
             }
             if (shard.acknowledged()) {
-                return node;
+                return disk;
             }
-            unacknowledged = unacknowledged == null ? node : unacknowledged;
+            unacknowledged = unacknowledged == null ? disk : unacknowledged;
         }
         return unacknowledged;
     }
 
     private static boolean contains(Set<Copy> copies, ShardLocation shard) {
-        return !copies.isEmpty() && copies.contains(new Copy(shard.index(), shard.node()));
+        return !copies.isEmpty() && copies.contains(new Copy(shard.index(), shard.disk()));
     }
 }

@@ -47,7 +47,7 @@ public final class ChunkReencoder {
     }
 
     /**
-     * Checks that the nodes can serve a chunk.
+     * Checks that the disks can serve a chunk.
      *
      * @throws IngestException {@code UNREADABLE}
      */

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * hash, and holds a few stripes at a time. Thread-safe.
  */
 public final class CiphertextCopier implements StreamCopier {
-    /** Short, because an unfinished copy of an erased object stays on the disks for this long. */
+    /** Short, because an unfinished copy of a purged object stays on the disks for this long. */
     private static final long LEASE_MS_MIN = 3_600_000;
 
     /** The lease lets a large object be copied at 2 MB/s. */

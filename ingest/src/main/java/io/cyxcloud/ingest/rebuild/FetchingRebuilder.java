@@ -3,7 +3,7 @@ package io.cyxcloud.ingest.rebuild;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.api.IngestConfig;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rebuilds shards using the read path. A fetch that excludes the lost shards reads the sources
- * once: k shards, or one local group. If another node, such as a draining one, still has the shard,
+ * once: k shards, or one local group. If another disk, such as a draining one, still has the shard,
  * it is copied from there and verified against its hash. Shards are read and written in windows, so
  * memory does not depend on their size.
  */
@@ -44,9 +44,9 @@ public final class FetchingRebuilder implements ShardRebuilder {
     private final ReaderDependencies parts;
 
     /**
-     * The state of a shard on the target node.
+     * The state of a shard on the target disk.
      *
-     * @param recordedHash the hash that the shard was stored with, or null if the node has no
+     * @param recordedHash the hash that the shard was stored with, or null if the disk has no
      *     record of it
      */
     private record TargetState(boolean intact, @Nullable Bytes recordedHash) {
@@ -69,7 +69,7 @@ public final class FetchingRebuilder implements ShardRebuilder {
     }
 
     @Override
-    public Map<Integer, Outcome> rebuild(ChunkLocation location, Map<Integer, NodeInfo> targets)
+    public Map<Integer, Outcome> rebuild(ChunkLocation location, Map<Integer, DiskInfo> targets)
             throws IOException {
         int sizeBytes = location.shardSizeBytes();
         long windowBytes = Math.min(sizeBytes, ShardScan.WINDOW_BYTES);
@@ -109,7 +109,7 @@ public final class FetchingRebuilder implements ShardRebuilder {
      */
     private void rebuildTogetherOrSeparately(
             ChunkLocation location,
-            Map<Integer, NodeInfo> targets,
+            Map<Integer, DiskInfo> targets,
             Map<Integer, TargetState> lost,
             Map<Integer, Outcome> outcomes)
             throws IOException {
@@ -133,7 +133,7 @@ public final class FetchingRebuilder implements ShardRebuilder {
 
     private void rebuild(
             ChunkLocation location,
-            Map<Integer, NodeInfo> targets,
+            Map<Integer, DiskInfo> targets,
             Map<Integer, TargetState> lost,
             Map<Integer, Outcome> outcomes)
             throws IOException {
@@ -141,7 +141,7 @@ public final class FetchingRebuilder implements ShardRebuilder {
         for (ShardLocation other : location.shards()) {
             if (targets.containsKey(other.index())
                     && !(outcomes.get(other.index()) instanceof Outcome.Intact)) {
-                sources.exclude(new ShardSources.Copy(other.index(), other.node()));
+                sources.exclude(new ShardSources.Copy(other.index(), other.disk()));
             }
         }
         int sizeBytes = location.shardSizeBytes();
@@ -186,14 +186,14 @@ public final class FetchingRebuilder implements ShardRebuilder {
     }
 
     /**
-     * Copies the shard from another node that stores it.
+     * Copies the shard from another disk that stores it.
      *
      * @return true if an outcome was recorded, false if the shard must be reconstructed
      */
     private boolean copy(
             ChunkLocation location,
             int index,
-            @Nullable NodeInfo target,
+            @Nullable DiskInfo target,
             TargetState found,
             Map<Integer, Outcome> outcomes) {
         if (target == null) {
@@ -203,10 +203,10 @@ public final class FetchingRebuilder implements ShardRebuilder {
         for (ShardLocation other : location.shards()) {
             if (other.index() != index
                     || !other.acknowledged()
-                    || other.node().equals(target.id())) {
+                    || other.disk().equals(target.id())) {
                 continue;
             }
-            NodeInfo source = parts.directory().node(other.node()).orElse(null);
+            DiskInfo source = parts.directory().disk(other.disk()).orElse(null);
             if (source == null || !source.health().isResponsive()) {
                 continue;
             }
@@ -229,12 +229,12 @@ public final class FetchingRebuilder implements ShardRebuilder {
     }
 
     /**
-     * Checks the shard's state on the target node. No sources are read for a target that does not
+     * Checks the shard's state on the target disk. No sources are read for a target that does not
      * respond.
      *
-     * @throws ShardException if the node does not respond
+     * @throws ShardException if the disk does not respond
      */
-    private TargetState inspectTarget(ShardId shard, NodeInfo target, int sizeBytes) {
+    private TargetState inspectTarget(ShardId shard, DiskInfo target, int sizeBytes) {
         Bytes recordedHash = null;
         try {
             recordedHash = parts.transport().stat(target, shard).join().blake3();

@@ -1,7 +1,7 @@
 package io.cyxcloud.ingest.rebuild;
 
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.ingest.api.ShardRebuilder.Outcome;
 import io.cyxcloud.ingest.shards.ShardTransport;
@@ -17,13 +17,13 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams a copied or reconstructed shard to its target node, window by window. The last window is
+ * Streams a copied or reconstructed shard to its target disk, window by window. The last window is
  * held back until the hash is known to be right, so a wrong shard is never stored, and a shard of
  * one window is a single put. Holds at most two windows. Must be closed. Not thread-safe.
  */
 final class TargetWrite implements AutoCloseable {
     private final ShardTransport transport;
-    private final NodeInfo target;
+    private final DiskInfo target;
     private final ShardId shard;
     private final int sizeBytes;
     private final Blake3 hasher = new Blake3();
@@ -33,7 +33,7 @@ final class TargetWrite implements AutoCloseable {
     private @Nullable ByteBuf lastWindow;
     private @Nullable ShardException failure;
 
-    TargetWrite(ShardTransport transport, NodeInfo target, ShardId shard, int sizeBytes) {
+    TargetWrite(ShardTransport transport, DiskInfo target, ShardId shard, int sizeBytes) {
         this.transport = transport;
         this.target = target;
         this.shard = shard;

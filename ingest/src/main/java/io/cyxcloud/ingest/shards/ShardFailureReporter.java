@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -26,7 +26,7 @@ public final class ShardFailureReporter {
     private static final Duration REPEAT_AFTER = Duration.ofSeconds(10);
     private static final int WAITING_MAX = 64;
 
-    private record ShardCopy(ShardId shard, NodeId node) {}
+    private record ShardCopy(ShardId shard, DiskId disk) {}
 
     private final DataPathLog log;
     private final String reporter;
@@ -43,24 +43,24 @@ public final class ShardFailureReporter {
         this.reporter = reporter;
     }
 
-    public void missing(ShardId shard, NodeId node) {
+    public void missing(ShardId shard, DiskId disk) {
         long nowMs = System.currentTimeMillis();
-        report(new ShardMissing(shard, node, reporter, nowMs), Level.WARN);
+        report(new ShardMissing(shard, disk, reporter, nowMs), Level.WARN);
     }
 
-    /** Reports a shard that a write has left out, as every write may while a node is down. */
-    public void unwritten(ShardId shard, NodeId node) {
+    /** Reports a shard that a write has left out, as every write may while a disk is down. */
+    public void unwritten(ShardId shard, DiskId disk) {
         long nowMs = System.currentTimeMillis();
-        report(new ShardMissing(shard, node, reporter, nowMs), Level.DEBUG);
+        report(new ShardMissing(shard, disk, reporter, nowMs), Level.DEBUG);
     }
 
-    public void corrupt(ShardId shard, NodeId node, String detail) {
+    public void corrupt(ShardId shard, DiskId disk, String detail) {
         long nowMs = System.currentTimeMillis();
-        report(new ShardCorrupt(shard, node, reporter, detail, nowMs), Level.WARN);
+        report(new ShardCorrupt(shard, disk, reporter, detail, nowMs), Level.WARN);
     }
 
     private void report(ShardEvent event, Level level) {
-        ShardCopy copy = new ShardCopy(event.shard(), event.node());
+        ShardCopy copy = new ShardCopy(event.shard(), event.disk());
         if (reported.asMap().putIfAbsent(copy, true) != null) {
             return;
         }

@@ -1,7 +1,7 @@
 package io.cyxcloud.ingest.shards;
 
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.protocol.ShardStat;
@@ -10,26 +10,26 @@ import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The data path's interface to the storage nodes. Every future completes within the transport's
+ * The data path's interface to the disks. Every future completes within the transport's
  * timeouts and fails with a {@link io.cyxcloud.shardstore.protocol.ShardException}. Asynchronous
  * and thread-safe.
  */
 public interface ShardTransport {
     /**
-     * Stores a shard. Completes when the shard is durable on the node.
+     * Stores a shard. Completes when the shard is durable on the disk.
      *
      * @param payload the shard; the transport takes one reference and releases it before completion
      */
-    CompletableFuture<Void> put(NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3);
+    CompletableFuture<Void> put(DiskInfo disk, ShardId id, ByteBuf payload, Bytes blake3);
 
     /** Starts streaming a shard of at most {@code lengthBytesMax} bytes. */
-    ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax);
+    ShardUpload open(DiskInfo disk, ShardId id, int lengthBytesMax);
 
     /** Reads a checksum-verified range of a shard. The caller must release the buffer. */
-    CompletableFuture<ByteBuf> get(NodeInfo node, ShardId id, int offset, int lengthBytes);
+    CompletableFuture<ByteBuf> get(DiskInfo disk, ShardId id, int offset, int lengthBytes);
 
-    /** Returns the size and hash that the node recorded when it stored the shard. */
-    CompletableFuture<ShardStat> stat(NodeInfo node, ShardId id);
+    /** Returns the size and hash that the disk recorded when it stored the shard. */
+    CompletableFuture<ShardStat> stat(DiskInfo disk, ShardId id);
 
     /**
      * Returns a transport that uses the shard protocol. The caller keeps ownership of the client.
@@ -38,24 +38,24 @@ public interface ShardTransport {
         return new ShardTransport() {
             @Override
             public CompletableFuture<Void> put(
-                    NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
-                return client.put(node.id(), node.endpoint(), id, payload, blake3);
+                    DiskInfo disk, ShardId id, ByteBuf payload, Bytes blake3) {
+                return client.put(disk.id(), disk.endpoint(), id, payload, blake3);
             }
 
             @Override
-            public ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax) {
-                return client.open(node.id(), node.endpoint(), id, lengthBytesMax);
+            public ShardUpload open(DiskInfo disk, ShardId id, int lengthBytesMax) {
+                return client.open(disk.id(), disk.endpoint(), id, lengthBytesMax);
             }
 
             @Override
             public CompletableFuture<ByteBuf> get(
-                    NodeInfo node, ShardId id, int offset, int lengthBytes) {
-                return client.get(node.id(), node.endpoint(), id, offset, lengthBytes);
+                    DiskInfo disk, ShardId id, int offset, int lengthBytes) {
+                return client.get(disk.id(), disk.endpoint(), id, offset, lengthBytes);
             }
 
             @Override
-            public CompletableFuture<ShardStat> stat(NodeInfo node, ShardId id) {
-                return client.stat(node.id(), node.endpoint(), id);
+            public CompletableFuture<ShardStat> stat(DiskInfo disk, ShardId id) {
+                return client.stat(disk.id(), disk.endpoint(), id);
             }
         };
     }

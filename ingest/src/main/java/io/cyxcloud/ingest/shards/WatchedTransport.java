@@ -2,8 +2,8 @@ package io.cyxcloud.ingest.shards;
 
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.shardstore.protocol.ShardException;
@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A transport that detects unreachable nodes and reports each one periodically until it responds.
- * Heartbeats alone do not reveal that a node is partitioned from its clients. If a node's requests
+ * A transport that detects unreachable disks and reports each one periodically until it responds.
+ * Heartbeats alone do not reveal that a disk is partitioned from its clients. If a disk's requests
  * fail or stall, it is probed with a request for a nonexistent shard, and any response counts as
  * reachable. A dedicated thread probes and reports. Thread-safe.
  */
@@ -38,20 +38,20 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
     private static final ShardId PROBE_SHARD =
             new ShardId(new ChunkId(new StreamId(new UUID(0, 0)), 0), 0);
 
-    /** The request and probe state of one node. Guarded by its own monitor. */
-    private static final class NodeState {
-        NodeInfo node;
+    /** The request and probe state of one disk. Guarded by its own monitor. */
+    private static final class Reachability {
+        DiskInfo disk;
         int requests;
         boolean failed;
         long lastResponseNanos = System.nanoTime();
         @Nullable CompletableFuture<?> probe;
 
-        NodeState(NodeInfo node) {
-            this.node = node;
+        Reachability(DiskInfo disk) {
+            this.disk = disk;
         }
 
-        synchronized void requestStarted(NodeInfo now) {
-            node = now;
+        synchronized void requestStarted(DiskInfo now) {
+            disk = now;
             if (requests++ == 0) {
                 lastResponseNanos = System.nanoTime();
             }
@@ -67,25 +67,25 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
     }
 
     private final ShardTransport transport;
-    private final Predicate<NodeId> onUnreachable;
+    private final Predicate<DiskId> onUnreachable;
     private final long timeoutNanos;
-    private final Map<NodeId, NodeState> nodes = new ConcurrentHashMap<>();
+    private final Map<DiskId, Reachability> disks = new ConcurrentHashMap<>();
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("unreached-nodes").factory());
+                    Thread.ofPlatform().daemon().name("unreached-disks").factory());
 
     /**
-     * Starts watching nodes.
+     * Starts watching disks.
      *
      * @param transport the delegate; the caller keeps ownership
-     * @param onUnreachable called for a node whose probe failed; returns false to stop watching the
-     *     node
+     * @param onUnreachable called for a disk whose probe failed; returns false to stop watching the
+     *     disk
      * @param timeout how long a request may stall before a probe is sent, and the timeout of the
      *     probe
      */
     public WatchedTransport(
             ShardTransport transport,
-            Predicate<NodeId> onUnreachable,
+            Predicate<DiskId> onUnreachable,
             Duration period,
             Duration timeout) {
         this.transport = transport;
@@ -93,26 +93,26 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
         this.timeoutNanos = timeout.toNanos();
         var _ =
                 thread.scheduleWithFixedDelay(
-                        this::checkNodes, period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
+                        this::checkDisks, period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override
-    public CompletableFuture<Void> put(NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
-        return track(node, transport.put(node, id, payload, blake3));
+    public CompletableFuture<Void> put(DiskInfo disk, ShardId id, ByteBuf payload, Bytes blake3) {
+        return track(disk, transport.put(disk, id, payload, blake3));
     }
 
     @Override
-    public ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax) {
-        ShardUpload upload = transport.open(node, id, lengthBytesMax);
+    public ShardUpload open(DiskInfo disk, ShardId id, int lengthBytesMax) {
+        ShardUpload upload = transport.open(disk, id, lengthBytesMax);
         return new ShardUpload() {
             @Override
             public CompletableFuture<Void> write(ByteBuf bytes) {
-                return track(node, upload.write(bytes));
+                return track(disk, upload.write(bytes));
             }
 
             @Override
             public CompletableFuture<Void> finish(Bytes blake3) {
-                return track(node, upload.finish(blake3));
+                return track(disk, upload.finish(blake3));
             }
 
             @Override
@@ -123,27 +123,27 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<ByteBuf> get(NodeInfo node, ShardId id, int offset, int lengthBytes) {
-        return track(node, transport.get(node, id, offset, lengthBytes));
+    public CompletableFuture<ByteBuf> get(DiskInfo disk, ShardId id, int offset, int lengthBytes) {
+        return track(disk, transport.get(disk, id, offset, lengthBytes));
     }
 
     @Override
-    public CompletableFuture<ShardStat> stat(NodeInfo node, ShardId id) {
-        return track(node, transport.stat(node, id));
+    public CompletableFuture<ShardStat> stat(DiskInfo disk, ShardId id) {
+        return track(disk, transport.stat(disk, id));
     }
 
     /**
      * Tracks a request. Returns the same future, so that cancellation still reaches the delegate.
      */
-    private <T> CompletableFuture<T> track(NodeInfo node, CompletableFuture<T> request) {
-        NodeState state = nodes.computeIfAbsent(node.id(), _ -> new NodeState(node));
-        state.requestStarted(node);
+    private <T> CompletableFuture<T> track(DiskInfo disk, CompletableFuture<T> request) {
+        Reachability state = disks.computeIfAbsent(disk.id(), _ -> new Reachability(disk));
+        state.requestStarted(disk);
         var _ = request.whenComplete((_, failure) -> state.requestEnded(!isUnreachable(failure)));
         return request;
     }
 
     /**
-     * Returns whether the node did not respond at all. A node that rejects a request or is busy is
+     * Returns whether the disk did not respond at all. A disk that rejects a request or is busy is
      * reachable.
      */
     private static boolean isUnreachable(@Nullable Throwable failure) {
@@ -155,11 +155,11 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
                                 || e.failure() == ShardFailure.TIMEOUT));
     }
 
-    private void checkNodes() {
+    private void checkDisks() {
         try {
-            nodes.forEach((id, state) -> {
+            disks.forEach((id, state) -> {
                 if (lastProbeFailed(state) && !onUnreachable.test(id)) {
-                    nodes.remove(id, state);
+                    disks.remove(id, state);
                 }
             });
         } catch (RuntimeException e) {
@@ -168,10 +168,10 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
     }
 
     /**
-     * Returns whether the last probe has just failed, and sends a new probe if the node is still
+     * Returns whether the last probe has just failed, and sends a new probe if the disk is still
      * suspect.
      */
-    private boolean lastProbeFailed(NodeState state) {
+    private boolean lastProbeFailed(Reachability state) {
         synchronized (state) {
             CompletableFuture<?> probe = state.probe;
             if (probe != null && !probe.isDone()) {
@@ -191,7 +191,7 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
             if (state.failed || overdue) {
                 state.probe =
                         transport
-                                .stat(state.node, PROBE_SHARD)
+                                .stat(state.disk, PROBE_SHARD)
                                 .orTimeout(timeoutNanos, TimeUnit.NANOSECONDS);
             }
             return silent;

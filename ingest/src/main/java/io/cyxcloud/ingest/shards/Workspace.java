@@ -35,7 +35,7 @@ public final class Workspace {
     private record Pool(PooledByteBufAllocator allocator, ByteBuf anchor) {
         private static final int PAGE_BYTES = 8192;
 
-        /** Lets a node in this process write a stripe's cells with direct I/O, without a copy. */
+        /** Lets a disk in this process write a stripe's cells with direct I/O, without a copy. */
         private static final int ALIGNMENT_BYTES = 4096;
 
         static Pool ofBlocks(int order) {

@@ -1,4 +1,4 @@
-/** Resources shared by the read and write paths: node transport, event publishing and buffers. */
+/** Resources shared by the read and write paths: disk transport, event publishing and buffers. */
 @NullMarked
 package io.cyxcloud.ingest.shards;
 

@@ -63,7 +63,7 @@ public final class ChunkBuffer implements AutoCloseable {
      *
      * @param tail the bytes that end the last data shard; may be empty
      * @param leaseMsMax shortens the configured lease
-     * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_NODES} or {@code
+     * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_DISKS} or {@code
      *     STORAGE_FULL}
      * @throws io.cyxcloud.events.log.LogUnavailableException if the placement was not appended
      */

@@ -4,8 +4,8 @@ import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.api.ChunkTarget;
@@ -24,11 +24,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores one chunk. One thread at a time encodes and hashes each stripe and sends its cells to the
- * nodes. With the last stripe it appends the placement. Cells that are outstanding when the quorum
+ * disks. With the last stripe it appends the placement. Cells that are outstanding when the quorum
  * is reached, including the {@link HostQuorum}, continue in the background.
  *
- * <p>The second stripe is sent only when every node has consumed the first. Until then, a shard
- * whose node fails or stalls is redirected to an alternate node. Later it is lost, and reported for
+ * <p>The second stripe is sent only when every disk has consumed the first. Until then, a shard
+ * whose disk fails or stalls is redirected to an alternate disk. Later it is lost, and reported for
  * repair if the chunk reaches its quorum without it.
  *
  * <p>The monitor guards all state but the encoder, and is never held while calling the transport or
@@ -49,14 +49,14 @@ final class ChunkPush {
     private final StripeEncoder encoder;
     private final LostShards lost;
 
-    /** The current attempt for each shard; null if the shard has no node. */
+    /** The current attempt for each shard; null if the shard has no disk. */
     private final @Nullable ShardPush[] pushes;
 
     private final List<SentStripe> inFlight = new ArrayList<>();
-    private @Nullable AlternateNodes alternates;
+    private @Nullable AlternateDisks alternates;
     private int stripeCount;
 
-    /** The cells that the writer is waiting for every node to consume; 0 if it is not waiting. */
+    /** The cells that the writer is waiting for every disk to consume; 0 if it is not waiting. */
     private int awaitedCount;
 
     private int liveCount;
@@ -85,24 +85,24 @@ final class ChunkPush {
         this.parts = parts;
         this.encoder = new StripeEncoder(parts.coders());
         this.lost = new LostShards(parts.reports());
-        this.pushes = new @Nullable ShardPush[target.nodes().size()];
-        for (NodeInfo node : target.nodes()) {
+        this.pushes = new @Nullable ShardPush[target.disks().size()];
+        for (DiskInfo disk : target.disks()) {
             ShardId shard = new ShardId(chunk, liveCount);
-            pushes[liveCount++] = new ShardPush(shard, node, placed, shardBytesMax, parts);
+            pushes[liveCount++] = new ShardPush(shard, disk, placed, shardBytesMax, parts);
         }
-        replaceUnavailableNodes();
+        replaceUnavailableDisks();
     }
 
-    private synchronized void replaceUnavailableNodes() {
+    private synchronized void replaceUnavailableDisks() {
         for (ShardPush push : pushes) {
-            if (push != null && !push.node.health().acceptsShards()) {
-                fullCount += push.node.full() ? 1 : 0;
+            if (push != null && !push.disk.health().acceptsShards()) {
+                fullCount += push.disk.full() ? 1 : 0;
                 var _ = replace(push);
             }
         }
     }
 
-    /** Blocks while a node is too far behind and not stalled. Call it before reserving a stripe. */
+    /** Blocks while a disk is too far behind and not stalled. Call it before reserving a stripe. */
     void awaitBacklogs() throws InterruptedIOException {
         try {
             for (ShardPush push : current()) {
@@ -128,9 +128,9 @@ final class ChunkPush {
      */
     void finish(Stripe stripe, int chunkBytes, long leaseEndMs) throws InterruptedIOException {
         send(stripe, true);
-        List<NodeId> nodes = new ArrayList<>(pushes.length);
-        for (NodeInfo node : target.nodes()) {
-            nodes.add(node.id());
+        List<DiskId> disks = new ArrayList<>(pushes.length);
+        for (DiskInfo disk : target.disks()) {
+            disks.add(disk.id());
         }
         var placement =
                 new ChunkPlaced(
@@ -140,7 +140,7 @@ final class ChunkPush {
                         target.mapEpoch(),
                         chunkBytes,
                         storageClass.scheme().shardSizeBytes(chunkBytes),
-                        nodes,
+                        disks,
                         System.currentTimeMillis(),
                         leaseEndMs,
                         storageClass.datacenters());
@@ -160,7 +160,7 @@ final class ChunkPush {
                     if (!hasWriteQuorum()) {
                         wait();
                     } else {
-                        wait(NodeBacklog.TICK_MS);
+                        wait(DiskBacklog.TICK_MS);
                         for (ShardPush push : pushes) {
                             if (push != null && !push.stored && !isDone()) {
                                 push.backlog.tick();
@@ -196,7 +196,7 @@ final class ChunkPush {
         @Nullable ShardPush[] receivers;
         try {
             sent = new SentStripe(stripe, encoder.encode(stripe, last));
-            awaitNodes();
+            awaitDisks();
             receivers = begin(sent);
         } catch (InterruptedException e) {
             stripe.close();
@@ -212,8 +212,8 @@ final class ChunkPush {
         }
     }
 
-    /** Blocks until every node has room for another cell, and gives up on stalled nodes. */
-    private void awaitNodes() throws InterruptedException, InterruptedIOException {
+    /** Blocks until every disk has room for another cell, and gives up on stalled disks. */
+    private void awaitDisks() throws InterruptedException, InterruptedIOException {
         awaitBacklogs();
         do {
             for (ShardPush push : current()) {
@@ -225,14 +225,14 @@ final class ChunkPush {
     }
 
     /** Waits for at most one tick, and returns whether the next stripe may be sent. */
-    @SuppressWarnings("WaitNotInLoop") // The caller loops, and drops nodes without the monitor.
+    @SuppressWarnings("WaitNotInLoop") // The caller loops, and drops disks without the monitor.
     private synchronized boolean awaitWindow() throws InterruptedException {
         int needed = stripeCount - parts.config().stripesInFlightMax() + 1;
         needed = Math.max(needed, Math.min(stripeCount, 1));
         if (failure == null && !haveConsumed(needed)) {
             awaitedCount = needed;
             try {
-                wait(NodeBacklog.TICK_MS);
+                wait(DiskBacklog.TICK_MS);
             } finally {
                 awaitedCount = 0;
             }
@@ -311,7 +311,7 @@ final class ChunkPush {
     }
 
     private void onFailed(ShardPush push, SentStripe sent, Throwable cause) {
-        LOG.debug("{} did not store {}", push.node.id(), push.shard, cause);
+        LOG.debug("{} did not store {}", push.disk.id(), push.shard, cause);
         ShardPush next = null;
         boolean incomplete;
         synchronized (this) {
@@ -335,8 +335,8 @@ final class ChunkPush {
     }
 
     /**
-     * Continues without a stalled node, unless the quorum needs it. An outstanding cell is left to
-     * end by itself, because its outcome shows when the node may be used again.
+     * Continues without a stalled disk, unless the quorum needs it. An outstanding cell is left to
+     * end by itself, because its outcome shows when the disk may be used again.
      */
     private void dropStalled(ShardPush push) {
         ShardPush next;
@@ -367,20 +367,20 @@ final class ChunkPush {
     }
 
     /**
-     * Takes a shard from its node. Returns the push to an alternate node, or null if there is none
+     * Takes a shard from its disk. Returns the push to an alternate disk, or null if there is none
      * or the first cell may be gone.
      */
     private @Nullable ShardPush replace(ShardPush push) {
         pushes[push.shard.index()] = null;
-        NodeInfo node = null;
+        DiskInfo disk = null;
         if (push.consumedCount == 0 && failure == null) {
             if (alternates == null) {
-                alternates = new AlternateNodes(target);
+                alternates = new AlternateDisks(target);
             }
-            node = alternates.take(pushes, parts);
+            disk = alternates.take(pushes, parts);
         }
-        if (node == null) {
-            lost.add(push); // or the shard would count as available once its node is back
+        if (disk == null) {
+            lost.add(push); // or the shard would count as available once its disk is back
             liveCount--;
             checkLiveCount();
             checkDurable();
@@ -390,10 +390,10 @@ final class ChunkPush {
         // The fold must see the placement and a shard's redirections in order.
         var redirection =
                 new ShardRedirected(
-                        push.shard, push.node.id(), node.id(), System.currentTimeMillis());
+                        push.shard, push.disk.id(), disk.id(), System.currentTimeMillis());
         CompletableFuture<?> assigned =
                 push.assigned.thenComposeAsync(_ -> parts.log().append(redirection), NEW_THREAD);
-        ShardPush next = new ShardPush(push.shard, node, assigned, shardBytesMax, parts);
+        ShardPush next = new ShardPush(push.shard, disk, assigned, shardBytesMax, parts);
         pushes[push.shard.index()] = next;
         return next;
     }
@@ -430,9 +430,9 @@ final class ChunkPush {
         if (liveCount < quorum) {
             fail(
                     liveCount + fullCount >= quorum
-                            ? IngestException.nodesFull(fullCount)
+                            ? IngestException.disksFull(fullCount)
                             : new IngestException(
-                                    IngestException.Kind.TOO_FEW_NODES,
+                                    IngestException.Kind.TOO_FEW_DISKS,
                                     "%d of %d shards must be stored, only %d disks accepted one"
                                             .formatted(quorum, pushes.length, liveCount)));
         }
@@ -455,7 +455,7 @@ final class ChunkPush {
     }
 
     private boolean isPrimary(ShardPush push) {
-        return push.node.id().equals(target.nodes().get(push.shard.index()).id());
+        return push.disk.id().equals(target.disks().get(push.shard.index()).id());
     }
 
     private boolean isCurrent(ShardPush push) {

@@ -66,7 +66,7 @@ public final class ChunkWriter {
      * @param pack whether the chunk is a single stripe
      * @param lengthBytes the length without padding; the source also supplies the padding
      * @param leaseEndMs log time after which the stream is deleted unless it was committed, Unix ms
-     * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_NODES}, {@code STORAGE_FULL}
+     * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_DISKS}, {@code STORAGE_FULL}
      *     or {@code OVERLOADED}
      */
     public void copy(

@@ -1,7 +1,7 @@
 package io.cyxcloud.ingest.write;
 
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.FailureDomain;
-import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import java.util.ArrayList;
@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The second condition for acknowledging a chunk. The fastest nodes are often those on the writer's
+ * The second condition for acknowledging a chunk. The fastest disks are often those on the writer's
  * own machine, so a bare write quorum may not survive the loss of that machine. The writer then
- * also waits for further shards, but not for nodes that have failed, are stalled or silent, or are
+ * also waits for further shards, but not for disks that have failed, are stalled or silent, or are
  * unresponsive in the cluster map. Call it with the monitor of the {@link ChunkPush}.
  */
 final class HostQuorum {
@@ -21,35 +21,35 @@ final class HostQuorum {
      * Returns whether the stored shards do not survive the loss of any one host, but will with
      * those that are still expected.
      *
-     * @param pushes by shard index; null for a shard without a node
+     * @param pushes by shard index; null for a shard without a disk
      */
     static boolean isPending(
             @Nullable ShardPush[] pushes, RedundancyScheme scheme, ChunkDirectory directory) {
         if (!hasNamedHost(pushes)) {
             return false;
         }
-        List<NodeInfo> stored = new ArrayList<>(pushes.length);
-        List<NodeInfo> expected = new ArrayList<>();
+        List<DiskInfo> stored = new ArrayList<>(pushes.length);
+        List<DiskInfo> expected = new ArrayList<>();
         for (ShardPush push : pushes) {
             if (push != null && push.stored) {
-                stored.add(push.node);
+                stored.add(push.disk);
             } else if (push != null && !isDown(push, directory)) {
-                expected.add(push.node);
+                expected.add(push.disk);
             }
         }
         return isPending(stored, expected, scheme);
     }
 
     static boolean isPending(
-            List<NodeInfo> stored, List<NodeInfo> expected, RedundancyScheme scheme) {
-        List<NodeInfo> all = new ArrayList<>(stored);
+            List<DiskInfo> stored, List<DiskInfo> expected, RedundancyScheme scheme) {
+        List<DiskInfo> all = new ArrayList<>(stored);
         all.addAll(expected);
         return !survivesHostLoss(stored, scheme) && survivesHostLoss(all, scheme);
     }
 
     private static boolean hasNamedHost(@Nullable ShardPush[] pushes) {
         for (ShardPush push : pushes) {
-            if (push != null && !push.node.location().machine().isEmpty()) {
+            if (push != null && !push.disk.location().machine().isEmpty()) {
                 return true;
             }
         }
@@ -60,16 +60,16 @@ final class HostQuorum {
         return push.backlog.isStalled()
                 || push.backlog.isSilent()
                 || directory
-                        .node(push.node.id())
-                        .filter(node -> node.health().isResponsive())
+                        .disk(push.disk.id())
+                        .filter(disk -> disk.health().isResponsive())
                         .isEmpty();
     }
 
-    private static boolean survivesHostLoss(List<NodeInfo> nodes, RedundancyScheme scheme) {
+    private static boolean survivesHostLoss(List<DiskInfo> disks, RedundancyScheme scheme) {
         int fullest = 0;
-        for (NodeInfo node : nodes) {
-            fullest = Math.max(fullest, FailureDomain.HOST.countWith(node, nodes));
+        for (DiskInfo disk : disks) {
+            fullest = Math.max(fullest, FailureDomain.HOST.countWith(disk, disks));
         }
-        return scheme.lossesSurvivedByAny(nodes.size()) >= fullest;
+        return scheme.lossesSurvivedByAny(disks.size()) >= fullest;
     }
 }

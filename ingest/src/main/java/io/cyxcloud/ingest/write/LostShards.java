@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects the shards of a chunk that no node has stored, and reports each one once, but not before
+ * Collects the shards of a chunk that no disk has stored, and reports each one once, but not before
  * the chunk is durable. Thread-safe.
  */
 final class LostShards {
@@ -28,7 +28,7 @@ final class LostShards {
                 return;
             }
         }
-        reports.unwritten(push.shard, push.node.id());
+        reports.unwritten(push.shard, push.disk.id());
     }
 
     /** Reports the losses so far. Later ones are reported when they are added. */
@@ -39,7 +39,7 @@ final class LostShards {
             missing = List.copyOf(lost);
         }
         for (ShardPush push : missing) {
-            reports.unwritten(push.shard, push.node.id());
+            reports.unwritten(push.shard, push.disk.id());
         }
     }
 }

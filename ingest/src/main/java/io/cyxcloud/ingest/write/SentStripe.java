@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An encoded stripe whose cells are being sent. It is released when the last of them has ended.
- * Once the stripe is needed only for slower nodes, it counts toward their backlogs. Guarded by the
+ * Once the stripe is needed only for slower disks, it counts toward their backlogs. Guarded by the
  * monitor of its {@link ChunkPush}.
  */
 final class SentStripe {

@@ -1,7 +1,7 @@
 package io.cyxcloud.ingest.write;
 
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.shardstore.protocol.ShardException;
@@ -11,18 +11,18 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempt to store one shard on one node. A shard of one cell is a single put; a longer one is
+ * The attempt to store one shard on one disk. A shard of one cell is a single put; a longer one is
  * streamed. The monitor serializes the calls to the upload, and is never taken by a completion.
  */
 final class ShardPush {
     final ShardId shard;
-    final NodeInfo node;
-    final NodeBacklog backlog;
+    final DiskInfo disk;
+    final DiskBacklog backlog;
 
-    /** Completes when the log assigns the shard to this node. */
+    /** Completes when the log assigns the shard to this disk. */
     final CompletableFuture<?> assigned;
 
-    /** The cells that were sent and those that the node has consumed. Guarded by the ChunkPush. */
+    /** The cells that were sent and those that the disk has consumed. Guarded by the ChunkPush. */
     int sentCount;
 
     int consumedCount;
@@ -37,15 +37,15 @@ final class ShardPush {
 
     ShardPush(
             ShardId shard,
-            NodeInfo node,
+            DiskInfo disk,
             CompletableFuture<?> assigned,
             int shardBytesMax,
             WriterDependencies parts) {
         this.shard = shard;
-        this.node = node;
+        this.disk = disk;
         this.assigned = assigned;
         this.shardBytesMax = shardBytesMax;
-        this.backlog = parts.backlog(node);
+        this.backlog = parts.backlog(disk);
         this.transport = parts.transport();
     }
 
@@ -62,10 +62,10 @@ final class ShardPush {
         }
         try {
             if (upload == null && blake3 != null) {
-                return transport.put(node, shard, stripe.cell(shard.index()), blake3);
+                return transport.put(disk, shard, stripe.cell(shard.index()), blake3);
             }
             if (upload == null) {
-                upload = transport.open(node, shard, shardBytesMax);
+                upload = transport.open(disk, shard, shardBytesMax);
             }
             CompletableFuture<Void> written = upload.write(stripe.cell(shard.index()));
             if (blake3 == null) {

@@ -85,7 +85,7 @@ final class StreamWrite {
     /**
      * Stores all chunks, and returns the manifest once each has reached its quorum.
      *
-     * @param firstTarget the nodes of the first chunk
+     * @param firstTarget the disks of the first chunk
      */
     StreamManifest run(SegmentFeed feed, ChunkTarget firstTarget, WrappedKey key)
             throws IOException {

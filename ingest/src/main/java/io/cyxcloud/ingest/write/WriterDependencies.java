@@ -1,7 +1,7 @@
 package io.cyxcloud.ingest.write;
 
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.api.IngestConfig;
 import io.cyxcloud.ingest.shards.DataPathLog;
@@ -15,7 +15,7 @@ import java.util.concurrent.Semaphore;
  * The dependencies shared by all writes of a data path.
  *
  * @param coders limits how many stripes are encoded and hashed concurrently
- * @param backlogs one entry for each node that has been written to
+ * @param backlogs one entry for each disk that has been written to
  */
 record WriterDependencies(
         IngestConfig config,
@@ -25,8 +25,8 @@ record WriterDependencies(
         ShardFailureReporter reports,
         Workspace workspace,
         Semaphore coders,
-        Map<NodeId, NodeBacklog> backlogs) {
-    /** One node may hold an eighth of the budget, so two hung nodes leave three quarters free. */
+        Map<DiskId, DiskBacklog> backlogs) {
+    /** One disk may hold an eighth of the budget, so two hung disks leave three quarters free. */
     private static final int BACKLOG_BUDGET_DIVISOR = 8;
 
     /**
@@ -35,14 +35,14 @@ record WriterDependencies(
      */
     private static final long HOST_SILENCE_MS_MAX = 2_000;
 
-    NodeBacklog backlog(NodeInfo node) {
-        NodeBacklog known = backlogs.get(node.id());
+    DiskBacklog backlog(DiskInfo disk) {
+        DiskBacklog known = backlogs.get(disk.id());
         if (known != null) {
             return known;
         }
         long bytesMax = config.bytesInFlightMax() / BACKLOG_BUDGET_DIVISOR;
-        long silenceMsMax = node.location().machine().isEmpty() ? Long.MAX_VALUE : HOST_SILENCE_MS_MAX;
+        long silenceMsMax = disk.location().machine().isEmpty() ? Long.MAX_VALUE : HOST_SILENCE_MS_MAX;
         return backlogs.computeIfAbsent(
-                node.id(), _ -> new NodeBacklog(bytesMax, config.stallGraceMs(), silenceMsMax));
+                disk.id(), _ -> new DiskBacklog(bytesMax, config.stallGraceMs(), silenceMsMax));
     }
 }

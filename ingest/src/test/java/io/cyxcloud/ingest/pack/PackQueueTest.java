@@ -93,7 +93,7 @@ class PackQueueTest {
                         new CompletableFuture<>());
         writes.add(write);
         if (!write.succeeds().join()) {
-            throw new IngestException(IngestException.Kind.TOO_FEW_NODES, "injected");
+            throw new IngestException(IngestException.Kind.TOO_FEW_DISKS, "injected");
         }
         var shape = new PackShape(rules.name(), List.of(), rules.scheme(), 10_000, labels.size());
         return PackStore.bodies(new StreamId(UUID.randomUUID()), labels, shape, 1);

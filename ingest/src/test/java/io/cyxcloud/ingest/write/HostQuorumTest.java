@@ -2,11 +2,11 @@ package io.cyxcloud.ingest.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -15,16 +15,16 @@ import org.junit.jupiter.api.Test;
 class HostQuorumTest {
     private static final RedundancyScheme RS_3_3 = RedundancyScheme.reedSolomon(3, 3);
 
-    /** Returns one node per letter, on the host of that name. */
-    private static List<NodeInfo> on(String hosts) {
+    /** Returns one disk per letter, on the host of that name. */
+    private static List<DiskInfo> on(String hosts) {
         return IntStream.range(0, hosts.length())
                 .mapToObj(i ->
-                        new NodeInfo(
-                                new NodeId("n" + i),
-                                new NodeLocation("dc", "r", hosts.substring(i, i + 1), ""),
-                                new NodeEndpoint("h", 1),
+                        new DiskInfo(
+                                new DiskId("n" + i),
+                                new DiskLocation("dc", "r", hosts.substring(i, i + 1), ""),
+                                new DiskEndpoint("h", 1),
                                 1,
-                                NodeHealth.HEALTHY))
+                                DiskHealth.HEALTHY))
                 .toList();
     }
 

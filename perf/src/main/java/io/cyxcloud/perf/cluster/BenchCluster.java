@@ -12,7 +12,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.machine.core.DiskName;
 import io.cyxcloud.perf.s3.StoredObjects;
@@ -116,8 +116,8 @@ public final class BenchCluster implements AutoCloseable {
     }
 
     /** Returns the node on a disk of the first server. */
-    public static NodeId node(int disk) {
-        return new DiskName(1, disk).node();
+    public static DiskId disk(int disk) {
+        return new DiskName(1, disk).id();
     }
 
     public EventLog log() {
@@ -167,11 +167,11 @@ public final class BenchCluster implements AutoCloseable {
     /** Pulls a disk of the first server, and waits until its node is marked as failed. */
     public void pullDisk(int disk) throws IOException, InterruptedException {
         BenchServer.pullDisk(BenchServer.disk(directory, disk));
-        await(() -> hasFailed(node(disk)));
+        await(() -> hasFailed(disk(disk)));
     }
 
-    public boolean hasFailed(NodeId node) {
-        return map().node(node).filter(n -> n.health().shardsAvailable()).isEmpty();
+    public boolean hasFailed(DiskId node) {
+        return map().disk(node).filter(n -> n.health().shardsAvailable()).isEmpty();
     }
 
     public void awaitHealthy(int count) throws InterruptedException {

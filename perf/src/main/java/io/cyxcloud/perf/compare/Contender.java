@@ -28,7 +28,7 @@ final class Contender implements AutoCloseable {
     /** Covers erasure coding and metadata, and leaves space for other users of the disk. */
     private static final int FREE_BYTES_PER_BYTE_MIN = 3;
 
-    /** Too large to be stored inline, so a PUT needs the nodes. */
+    /** Too large to be stored inline, so a PUT needs the disks. */
     private static final Payload FIRST_PUT = new Payload(256 << 10, 1);
 
     private final Product product;

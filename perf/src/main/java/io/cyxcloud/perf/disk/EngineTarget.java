@@ -4,7 +4,7 @@ import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import java.nio.file.Path;
 
-/** Stores shards in the storage node's engine, including checksums and indexing. */
+/** Stores shards in the disk's engine, including checksums and indexing. */
 final class EngineTarget implements StoreTarget {
     private static final long CAPACITY_BYTES = 1L << 40;
     private static final int LARGE_BYTES = 1 << 20;

@@ -5,11 +5,11 @@ import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the write path without the network. A body is checksummed, encrypted, erasure coded,
- * hashed and passed to nodes that acknowledge immediately. It runs on virtual threads, which {@link
+ * hashed and passed to disks that acknowledge immediately. It runs on virtual threads, which {@link
  * KernelBenchmark} limits to one core.
  */
 final class PipelineFamily implements KernelFamily {
@@ -136,7 +136,7 @@ final class PipelineFamily implements KernelFamily {
         };
     }
 
-    /** A no-op stand-in for 14 nodes, the event log and the key ring. */
+    /** A no-op stand-in for 14 disks, the event log and the key ring. */
     private static final class Sink
             implements ShardTransport, DataPathLog, ChunkDirectory, KeyRing {
         private static final CompletableFuture<@Nullable Void> DONE =
@@ -146,7 +146,7 @@ final class PipelineFamily implements KernelFamily {
                 new ChunkTarget(
                         1,
                         IntStream.range(0, StorageClass.STANDARD.scheme().totalShards())
-                                .mapToObj(Sink::node)
+                                .mapToObj(Sink::disk)
                                 .toList(),
                         List.of());
         private final WrappedKey wrapped =
@@ -155,26 +155,26 @@ final class PipelineFamily implements KernelFamily {
                         Bytes.copyOf(KernelInput.array(60)),
                         Bytes.copyOf(KernelInput.array(WrappedKey.NONCE_PREFIX_BYTES)));
 
-        private static NodeInfo node(int index) {
-            return new NodeInfo(
-                    new NodeId("n" + index),
-                    new NodeLocation("dc" + index % 4, "r" + index),
-                    new NodeEndpoint("localhost", 1000 + index),
+        private static DiskInfo disk(int index) {
+            return new DiskInfo(
+                    new DiskId("n" + index),
+                    new DiskLocation("dc" + index % 4, "r" + index),
+                    new DiskEndpoint("localhost", 1000 + index),
                     1L << 40,
-                    NodeHealth.HEALTHY);
+                    DiskHealth.HEALTHY);
         }
 
         @Override
         @SuppressWarnings("NullAway") // A Void future completes with null.
         public CompletableFuture<Void> put(
-                NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
+                DiskInfo disk, ShardId id, ByteBuf payload, Bytes blake3) {
             payload.release();
             return CompletableFuture.completedFuture(null);
         }
 
         @Override
         @SuppressWarnings("NullAway") // A Void future completes with null.
-        public ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax) {
+        public ShardUpload open(DiskInfo disk, ShardId id, int lengthBytesMax) {
             return new ShardUpload() {
                 @Override
                 public CompletableFuture<Void> write(ByteBuf bytes) {
@@ -194,12 +194,12 @@ final class PipelineFamily implements KernelFamily {
 
         @Override
         public CompletableFuture<ByteBuf> get(
-                NodeInfo node, ShardId id, int offset, int lengthBytes) {
+                DiskInfo disk, ShardId id, int offset, int lengthBytes) {
             throw new UnsupportedOperationException("the benchmark sink stores nothing");
         }
 
         @Override
-        public CompletableFuture<ShardStat> stat(NodeInfo node, ShardId id) {
+        public CompletableFuture<ShardStat> stat(DiskInfo disk, ShardId id) {
             throw new UnsupportedOperationException("the benchmark sink stores nothing");
         }
 
@@ -224,7 +224,7 @@ final class PipelineFamily implements KernelFamily {
         }
 
         @Override
-        public Optional<NodeInfo> node(NodeId id) {
+        public Optional<DiskInfo> disk(DiskId id) {
             return Optional.empty();
         }
 

@@ -4,7 +4,7 @@ import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.perf.cluster.BenchCluster;
 import io.cyxcloud.perf.measure.OpenLoopLoad;
 import io.cyxcloud.perf.measure.SizeConverter;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchRebalanceCommand implements Callable<Integer> {
     private static final int OBJECT_BYTES = 1 << 20;
-    private static final int NODES = 16;
+    private static final int DISKS = 16;
 
     @Spec CommandSpec spec;
 
@@ -56,7 +56,7 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
             paramLabel = "SIZE",
             converter = SizeConverter.class,
             description =
-                    "Bytes that a node may send and receive per hour. Default: ${DEFAULT-VALUE}.")
+                    "Bytes that a disk may send and receive per hour. Default: ${DEFAULT-VALUE}.")
     ByteSize budget;
 
     @Option(
@@ -81,15 +81,15 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
         Path directory = Files.createTempDirectory("cyxcloud-bench");
         String[] settings = {
             BenchCluster.NO_BACKUP,
-            "disk.capacity=" + data.bytes() / 4, // Each node holds about a tenth of the data.
+            "disk.capacity=" + data.bytes() / 4, // Each disk holds about a tenth of the data.
             "repair.rebalanceBytesPerHour=" + budget.bytes()
         };
-        try (BenchCluster cluster = new BenchCluster(directory, NODES - 2, settings)) {
+        try (BenchCluster cluster = new BenchCluster(directory, DISKS - 2, settings)) {
             try (StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
                 objects.store(objectCount());
             }
             cluster.run("rebalance", "--pause");
-            cluster.restart(NODES);
+            cluster.restart(DISKS);
             try (StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
                 measure(cluster, objects);
             }
@@ -100,8 +100,8 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
     }
 
     private void measure(BenchCluster cluster, StoredObjects objects) throws Exception {
-        List<NodeId> joining = List.of(BenchCluster.node(NODES - 1), BenchCluster.node(NODES));
-        cluster.awaitHealthy(NODES);
+        List<DiskId> joining = List.of(BenchCluster.disk(DISKS - 1), BenchCluster.disk(DISKS));
+        cluster.awaitHealthy(DISKS);
         var _ = load(objects);
 
         Phase before = load(objects);
@@ -121,7 +121,7 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
                 .getOut()
                 .printf(
                         Locale.ROOT,
-                        "p99 %+.0f %%; each joining node used %.0f %% of its budget%n",
+                        "p99 %+.0f %%; each joining disk used %.0f %% of its budget%n",
                         100 * (steady.gets().p99Ns() / quietNs - 1),
                         100 * moved * 3_600 / budget.bytes());
         spec.commandLine().getOut().flush();
@@ -138,8 +138,8 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
         return new Phase(result, sinceMs, System.currentTimeMillis());
     }
 
-    /** Returns the mean bytes per second that each of the nodes received. */
-    private static double receiveRate(BenchCluster cluster, List<NodeId> nodes, Phase phase) {
+    /** Returns the mean bytes per second that each of the disks received. */
+    private static double receiveRate(BenchCluster cluster, List<DiskId> disks, Phase phase) {
         Map<ChunkId, Integer> sizes = new HashMap<>();
         cluster.chunks().forEach(chunk -> sizes.put(chunk.chunk(), chunk.shardSizeBytes()));
         long[] bytes = {0};
@@ -148,7 +148,7 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
         try {
             feed.drain(entry -> {
                 if (entry.value() instanceof ShardRelocated moved
-                        && nodes.contains(moved.to())
+                        && disks.contains(moved.to())
                         && moved.atMs() >= phase.sinceMs()
                         && moved.atMs() < phase.untilMs()) {
                     bytes[0] += sizes.getOrDefault(moved.shard().chunk(), 0);
@@ -157,7 +157,7 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
         } finally {
             feed.closeIdle();
         }
-        return bytes[0] * 1e3 / (phase.untilMs() - phase.sinceMs()) / nodes.size();
+        return bytes[0] * 1e3 / (phase.untilMs() - phase.sinceMs()) / disks.size();
     }
 
     private void print(String phase, Phase measured, double receivedPerSecond) {
@@ -166,7 +166,7 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
                 .getOut()
                 .printf(
                         Locale.ROOT,
-                        "%-8s %5.0f GETs/s, p50 %.1f ms, p99 %.1f ms, %d failed; a joining node"
+                        "%-8s %5.0f GETs/s, p50 %.1f ms, p99 %.1f ms, %d failed; a joining disk"
                                 + " receives %.2f MB/s%n",
                         phase,
                         result.perSecond(),

@@ -7,7 +7,7 @@ import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.perf.cluster.BenchCluster;
 import io.cyxcloud.perf.cluster.BenchServer;
@@ -30,14 +30,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Implements {@code cyxcloud bench repair}, which compares automatic repair of a lost node with the
+ * Implements {@code cyxcloud bench repair}, which compares automatic repair of a lost disk with the
  * machine's raw rebuild rate.
  */
 @Command(
         name = "repair",
         mixinStandardHelpOptions = true,
         description = {
-            "Measure how fast a cluster on this machine automatically repairs a lost node,"
+            "Measure how fast a cluster on this machine automatically repairs a lost disk,"
                     + " compared",
             "with only reading, decoding and writing the same shards."
         })
@@ -45,8 +45,8 @@ import picocli.CommandLine.Spec;
 public final class BenchRepairCommand implements Callable<Integer> {
     private static final int OBJECT_BYTES = 16 << 20;
 
-    /** One shard may temporarily occupy two nodes while another still needs a target. */
-    private static final int SPARE_NODES = 1;
+    /** One shard may temporarily occupy two disks while another still needs a target. */
+    private static final int SPARE_DISKS = 1;
 
     @Spec CommandSpec spec;
 
@@ -63,7 +63,7 @@ public final class BenchRepairCommand implements Callable<Integer> {
             defaultValue = "3",
             paramLabel = "N",
             description =
-                    "Number of rounds. Each loses two nodes, and the first is a warm-up. Default:"
+                    "Number of rounds. Each loses two disks, and the first is a warm-up. Default:"
                             + " ${DEFAULT-VALUE}.")
     int rounds;
 
@@ -79,8 +79,8 @@ public final class BenchRepairCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Path directory = Files.createTempDirectory("cyxcloud-bench");
-        int nodes = StorageClass.STANDARD.scheme().totalShards() + 2 * rounds + SPARE_NODES;
-        try (BenchCluster cluster = new BenchCluster(directory, nodes, BenchCluster.NO_BACKUP);
+        int disks = StorageClass.STANDARD.scheme().totalShards() + 2 * rounds + SPARE_DISKS;
+        try (BenchCluster cluster = new BenchCluster(directory, disks, BenchCluster.NO_BACKUP);
                 StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
             objects.store(Math.max(1, data.bytes() / OBJECT_BYTES));
             cluster.awaitDegraded(0);
@@ -108,7 +108,7 @@ public final class BenchRepairCommand implements Callable<Integer> {
         long sinceMs = System.currentTimeMillis();
         long lost = soleCopyCount(cluster, victim);
         cluster.pullDisk(victim);
-        cluster.run("machine", "remove", "--lost", "--yes", BenchCluster.node(victim).toString());
+        cluster.run("machine", "remove", "--lost", "--yes", BenchCluster.disk(victim).toString());
         LongSummaryStatistics times = new LongSummaryStatistics();
         LongSummaryStatistics bytes = new LongSummaryStatistics();
         EventFeed feed =
@@ -151,25 +151,25 @@ public final class BenchRepairCommand implements Callable<Integer> {
     }
 
     /**
-     * Counts the chunks with a shard that only this node holds. Copies on failed nodes are still
+     * Counts the chunks with a shard that only this disk holds. Copies on failed disks are still
      * listed and must be ignored.
      */
     private static long soleCopyCount(BenchCluster cluster, int disk) {
-        NodeId id = BenchCluster.node(disk);
+        DiskId id = BenchCluster.disk(disk);
         return cluster.chunks().stream()
                 .filter(chunk -> {
                     List<ShardLocation> available =
                             chunk.shards().stream()
                                     .filter(ShardLocation::acknowledged)
-                                    .filter(shard -> !cluster.hasFailed(shard.node()))
+                                    .filter(shard -> !cluster.hasFailed(shard.disk()))
                                     .toList();
                     return available.stream().anyMatch(shard -> isSoleCopy(shard, id, available));
                 })
                 .count();
     }
 
-    private static boolean isSoleCopy(ShardLocation shard, NodeId node, List<ShardLocation> all) {
-        return shard.node().equals(node)
+    private static boolean isSoleCopy(ShardLocation shard, DiskId node, List<ShardLocation> all) {
+        return shard.disk().equals(node)
                 && all.stream().filter(other -> other.index() == shard.index()).count() == 1;
     }
 

@@ -3,8 +3,8 @@ package io.cyxcloud.perf.repair;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.log.EventLog;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.ingest.DataPath;
 import io.cyxcloud.ingest.api.ShardRebuilder;
 import io.cyxcloud.ingest.api.ShardRebuilder.Outcome;
@@ -41,17 +41,17 @@ final class DirectRebuild {
     RebuildRate run(List<ChunkLocation> degraded) throws Exception {
         List<Callable<Long>> work = new ArrayList<>();
         try (EventLog log = new EventLog(cluster.kafka(), "bench", EventLog.Limits.BACKGROUND);
-                ShardClient nodes = cluster.shardClient();
+                ShardClient disks = cluster.shardClient();
                 ExecutorService threads = Executors.newFixedThreadPool(concurrency)) {
             ShardRebuilder rebuilder =
                     DataPath.rebuilder(
                             RepairConfig.of(Path.of("unused")).dataPath(),
                             cluster.directory(),
-                            ShardTransport.of(nodes),
+                            ShardTransport.of(disks),
                             DataPathLog.of(log),
                             "bench");
             for (ChunkLocation chunk : degraded) {
-                Map<Integer, NodeInfo> targets = targets(chunk);
+                Map<Integer, DiskInfo> targets = targets(chunk);
                 work.add(() -> rebuild(rebuilder, chunk, targets));
             }
             long startNs = System.nanoTime();
@@ -67,7 +67,7 @@ final class DirectRebuild {
     }
 
     private static long rebuild(
-            ShardRebuilder rebuilder, ChunkLocation chunk, Map<Integer, NodeInfo> targets)
+            ShardRebuilder rebuilder, ChunkLocation chunk, Map<Integer, DiskInfo> targets)
             throws IOException {
         for (Outcome outcome : rebuilder.rebuild(chunk, targets).values()) {
             if (!(outcome instanceof Outcome.Rebuilt)) {
@@ -77,15 +77,15 @@ final class DirectRebuild {
         return targets.size();
     }
 
-    /** Picks arbitrary target nodes that hold no shard of the chunk. */
-    private Map<Integer, NodeInfo> targets(ChunkLocation chunk) {
-        List<NodeId> occupied = chunk.shards().stream().map(ShardLocation::node).toList();
-        List<NodeInfo> free =
-                cluster.map().nodes().stream()
-                        .filter(node ->
-                                node.health().acceptsShards() && !occupied.contains(node.id()))
+    /** Picks arbitrary target disks that hold no shard of the chunk. */
+    private Map<Integer, DiskInfo> targets(ChunkLocation chunk) {
+        List<DiskId> occupied = chunk.shards().stream().map(ShardLocation::disk).toList();
+        List<DiskInfo> free =
+                cluster.map().disks().stream()
+                        .filter(disk ->
+                                disk.health().acceptsShards() && !occupied.contains(disk.id()))
                         .toList();
-        Map<Integer, NodeInfo> targets = new HashMap<>();
+        Map<Integer, DiskInfo> targets = new HashMap<>();
         int first = Math.floorMod(chunk.chunk().hashCode(), free.size());
         for (int index : chunk.health().missing()) {
             targets.put(index, free.get((first + targets.size()) % free.size()));

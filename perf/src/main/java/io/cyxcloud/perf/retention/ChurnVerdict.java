@@ -44,6 +44,6 @@ record ChurnVerdict(DiskUse early, DiskUse late) {
         return List.of(
                 (double) late.brokerBytes() / early.brokerBytes() - 1,
                 (double) late.stateBytes() / early.stateBytes() - 1,
-                (double) late.nodeBytes() / early.nodeBytes() - 1);
+                (double) late.diskBytes() / early.diskBytes() - 1);
     }
 }

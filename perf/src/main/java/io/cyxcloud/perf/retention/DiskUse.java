@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The allocated bytes of a server's parts on all its disks, including their reserves. */
-record DiskUse(long brokerBytes, long stateBytes, long nodeBytes) {
+record DiskUse(long brokerBytes, long stateBytes, long diskBytes) {
     /**
      * Measures with {@code du}, because Java reports neither holes nor preallocated blocks, and
      * would count hard links twice.
@@ -47,18 +47,18 @@ record DiskUse(long brokerBytes, long stateBytes, long nodeBytes) {
         return new DiskUse(
                 samples.stream().mapToLong(DiskUse::brokerBytes).sum() / samples.size(),
                 samples.stream().mapToLong(DiskUse::stateBytes).sum() / samples.size(),
-                samples.stream().mapToLong(DiskUse::nodeBytes).sum() / samples.size());
+                samples.stream().mapToLong(DiskUse::diskBytes).sum() / samples.size());
     }
 
     long totalBytes() {
-        return brokerBytes + stateBytes + nodeBytes;
+        return brokerBytes + stateBytes + diskBytes;
     }
 
     DiskUse minus(DiskUse other) {
         return new DiskUse(
                 brokerBytes - other.brokerBytes,
                 stateBytes - other.stateBytes,
-                nodeBytes - other.nodeBytes);
+                diskBytes - other.diskBytes);
     }
 
     /** Formats a table row below {@link #header}. */
@@ -69,10 +69,10 @@ record DiskUse(long brokerBytes, long stateBytes, long nodeBytes) {
                 label,
                 brokerBytes / 1e6,
                 stateBytes / 1e6,
-                nodeBytes / 1e6);
+                diskBytes / 1e6);
     }
 
     static String header() {
-        return "%-18s %10s %10s %10s".formatted("MB", "broker", "state", "nodes");
+        return "%-18s %10s %10s %10s".formatted("MB", "broker", "state", "disks");
     }
 }

@@ -43,7 +43,7 @@ final class SpaceRun {
     private static final int STEP_ATTEMPTS_MAX = 100;
     private static final int START_ATTEMPTS_MAX = 5;
 
-    /** Three intervals are longer than the brokers, stores and nodes take to delete files. */
+    /** Three intervals are longer than the brokers, stores and disks take to delete files. */
     private static final Duration SETTLE_INTERVAL = Duration.ofSeconds(15);
 
     private static final int STABLE_INTERVALS = 3;

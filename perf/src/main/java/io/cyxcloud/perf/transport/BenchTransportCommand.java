@@ -96,10 +96,10 @@ public final class BenchTransportCommand implements Callable<Integer> {
         try {
             CertificateAuthority authority =
                     CertificateAuthority.create(directory, Clock.systemUTC());
-            TlsFiles node = issue(authority, PeerRole.DISK, ShardLoad.NODE.value());
+            TlsFiles disk = issue(authority, PeerRole.DISK, ShardLoad.DISK.value());
             TlsFiles gateway = issue(authority, PeerRole.GATEWAY, "bench");
             for (Load each : loads) {
-                try (TransportLoad load = open(each, plan.sizeBytes(), node, gateway)) {
+                try (TransportLoad load = open(each, plan.sizeBytes(), disk, gateway)) {
                     spec.commandLine().getOut().println(TransportRun.of(load, plan));
                     spec.commandLine().getOut().flush();
                 }
@@ -110,22 +110,22 @@ public final class BenchTransportCommand implements Callable<Integer> {
         }
     }
 
-    private TransportLoad open(Load load, int sizeBytes, TlsFiles node, TlsFiles gateway)
+    private TransportLoad open(Load load, int sizeBytes, TlsFiles disk, TlsFiles gateway)
             throws Exception {
         return switch (load) {
-            case PLAIN -> new PlainTlsLoad(sizeBytes, node, gateway);
-            case TCP_PUT -> shards(Transport.TCP, true, sizeBytes, node, gateway);
-            case TCP_GET -> shards(Transport.TCP, false, sizeBytes, node, gateway);
-            case QUIC_PUT -> shards(Transport.QUIC, true, sizeBytes, node, gateway);
-            case QUIC_GET -> shards(Transport.QUIC, false, sizeBytes, node, gateway);
+            case PLAIN -> new PlainTlsLoad(sizeBytes, disk, gateway);
+            case TCP_PUT -> shards(Transport.TCP, true, sizeBytes, disk, gateway);
+            case TCP_GET -> shards(Transport.TCP, false, sizeBytes, disk, gateway);
+            case QUIC_PUT -> shards(Transport.QUIC, true, sizeBytes, disk, gateway);
+            case QUIC_GET -> shards(Transport.QUIC, false, sizeBytes, disk, gateway);
         };
     }
 
     private TransportLoad shards(
-            Transport transport, boolean puts, int sizeBytes, TlsFiles node, TlsFiles gateway)
+            Transport transport, boolean puts, int sizeBytes, TlsFiles disk, TlsFiles gateway)
             throws Exception {
         ServerTransports listening = new ServerTransports(true, datagramBytes);
-        return new ShardLoad(transport, puts, sizeBytes, listening, node, gateway);
+        return new ShardLoad(transport, puts, sizeBytes, listening, disk, gateway);
     }
 
     private static TlsFiles issue(CertificateAuthority authority, PeerRole role, String name)

@@ -2,8 +2,8 @@ package io.cyxcloud.perf.transport;
 
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
@@ -22,9 +22,9 @@ import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends shard puts or gets through the real client and server to a diskless node. */
+/** Sends shard puts or gets through the real client and server to a diskless disk. */
 final class ShardLoad implements TransportLoad {
-    static final NodeId NODE = new NodeId("bench");
+    static final DiskId DISK = new DiskId("bench");
     private static final ShardId SHARD =
             new ShardId(new ChunkId(new StreamId(new UUID(7, 7)), 0), 0);
 
@@ -36,7 +36,7 @@ final class ShardLoad implements TransportLoad {
     private final ByteBuf payload;
     private final ShardServer server;
     private final ShardClient client;
-    private final NodeEndpoint at;
+    private final DiskEndpoint at;
 
     ShardLoad(
             Transport transport,
@@ -56,7 +56,7 @@ final class ShardLoad implements TransportLoad {
         at = freeEndpoint();
         server =
                 new ShardServer(
-                        NODE,
+                        DISK,
                         at,
                         new DisklessShards(payload),
                         ServerLimits.standard(),
@@ -72,8 +72,8 @@ final class ShardLoad implements TransportLoad {
                         TransportConfig.of(transport));
     }
 
-    private static NodeEndpoint freeEndpoint() throws IOException {
-        return new NodeEndpoint("127.0.0.1", MachineOptions.freePort());
+    private static DiskEndpoint freeEndpoint() throws IOException {
+        return new DiskEndpoint("127.0.0.1", MachineOptions.freePort());
     }
 
     @Override
@@ -84,9 +84,9 @@ final class ShardLoad implements TransportLoad {
     @Override
     public CompletableFuture<?> request() {
         if (puts) {
-            return client.put(NODE, at, SHARD, payload.retainedDuplicate(), hash);
+            return client.put(DISK, at, SHARD, payload.retainedDuplicate(), hash);
         }
-        return client.get(NODE, at, SHARD, 0, payload.readableBytes()).thenAccept(ByteBuf::release);
+        return client.get(DISK, at, SHARD, 0, payload.readableBytes()).thenAccept(ByteBuf::release);
     }
 
     @Override

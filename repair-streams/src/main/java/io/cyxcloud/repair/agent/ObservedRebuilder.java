@@ -1,7 +1,7 @@
 package io.cyxcloud.repair.agent;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.ingest.api.ShardRebuilder;
 import io.cyxcloud.repair.agent.RepairListener.Result;
 import io.cyxcloud.repair.agent.RepairListener.Task;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public record ObservedRebuilder(ShardRebuilder rebuilder, RepairListener listener)
         implements ShardRebuilder {
     @Override
-    public Map<Integer, Outcome> rebuild(ChunkLocation location, Map<Integer, NodeInfo> targets)
+    public Map<Integer, Outcome> rebuild(ChunkLocation location, Map<Integer, DiskInfo> targets)
             throws IOException {
         Map<Integer, Outcome> done = Map.of();
         try {

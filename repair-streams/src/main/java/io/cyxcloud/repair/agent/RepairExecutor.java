@@ -12,8 +12,8 @@ import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.api.ShardRebuilder;
@@ -97,7 +97,7 @@ public final class RepairExecutor {
 
     private List<RepairEvent> attempt(RepairScheduled command) {
         ChunkId chunk = command.shard().chunk();
-        Map<Integer, NodeInfo> requested = new TreeMap<>();
+        Map<Integer, DiskInfo> requested = new TreeMap<>();
         List<RepairEvent> events = new ArrayList<>();
         @Nullable ChunkLocation location =
                 directory.locate(chunk.stream(), chunk.index(), 1).stream()
@@ -115,9 +115,9 @@ public final class RepairExecutor {
                                 "the shard no longer needs to be rebuilt or moved"));
             } else {
                 directory
-                        .node(target.node())
+                        .disk(target.disk())
                         .ifPresentOrElse(
-                                node -> requested.put(target.index(), node),
+                                disk -> requested.put(target.index(), disk),
                                 () ->
                                         events.add(
                                                 failed(
@@ -134,7 +134,7 @@ public final class RepairExecutor {
     }
 
     private List<RepairEvent> rebuild(
-            RepairScheduled command, ChunkLocation location, Map<Integer, NodeInfo> requested) {
+            RepairScheduled command, ChunkLocation location, Map<Integer, DiskInfo> requested) {
         Map<Integer, Outcome> done;
         try {
             done = rebuilder.rebuild(location, requested);
@@ -161,20 +161,20 @@ public final class RepairExecutor {
         return switch (outcome) {
             case Outcome.Failed(String reason) -> failed(command, target, reason);
             case Outcome.HashMismatch(String reason) -> {
-                // Cancel instead of failing the node: another target would store the shard with no
+                // Cancel instead of failing the disk: another target would store the shard with no
                 // recorded hash to check it against.
                 LOG.error("not storing {} of {}: {}", target, location.chunk(), reason);
                 yield cancelled(command, target, reason);
             }
             case Outcome.Rebuilt rebuilt -> relocated(location, target, rebuilt.sources());
             case Outcome.Intact(int sizeBytes, Bytes blake3) -> {
-                // The loss report was wrong, raced with an in-flight push, or the node's
-                // acknowledgement never reached the log. The node will not acknowledge again, so
+                // The loss report was wrong, raced with an in-flight push, or the disk's
+                // acknowledgement never reached the log. The disk will not acknowledge again, so
                 // publish the acknowledgement here.
                 outcomes.append(
                                 new ShardStored(
                                         new ShardId(location.chunk(), target.index()),
-                                        target.node(),
+                                        target.disk(),
                                         sizeBytes,
                                         blake3,
                                         System.currentTimeMillis()))
@@ -186,16 +186,16 @@ public final class RepairExecutor {
 
     private static ShardRelocated relocated(
             ChunkLocation location, ShardTarget target, List<Integer> sources) {
-        NodeId from =
+        DiskId from =
                 location.shards().stream()
                         .filter(shard -> shard.index() == target.index())
-                        .map(ShardLocation::node)
+                        .map(ShardLocation::disk)
                         .findFirst()
-                        .orElse(target.node());
+                        .orElse(target.disk());
         return new ShardRelocated(
                 new ShardId(location.chunk(), target.index()),
                 from,
-                target.node(),
+                target.disk(),
                 System.currentTimeMillis(),
                 sources);
     }
@@ -211,7 +211,7 @@ public final class RepairExecutor {
     private static RepairFailed failed(RepairScheduled command, ShardTarget target, String reason) {
         return new RepairFailed(
                 new ShardId(command.shard().chunk(), target.index()),
-                target.node(),
+                target.disk(),
                 command.attempt(),
                 reason,
                 System.currentTimeMillis());
@@ -221,7 +221,7 @@ public final class RepairExecutor {
             RepairScheduled command, ShardTarget target, String reason) {
         return new RepairCancelled(
                 new ShardId(command.shard().chunk(), target.index()),
-                target.node(),
+                target.disk(),
                 command.attempt(),
                 reason,
                 System.currentTimeMillis());

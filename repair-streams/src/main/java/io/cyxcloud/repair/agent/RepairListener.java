@@ -4,11 +4,11 @@ import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 
 /** Observes a repair agent. Implementations must be thread-safe and must not block or throw. */
 public interface RepairListener {
-    /** The reason for writing a shard to a node. */
+    /** The reason for writing a shard to a disk. */
     enum Task {
         /** No copy of the shard is available. */
         REPAIR,
-        /** The shard is available, but its node is draining or fuller than others. */
+        /** The shard is available, but its disk is draining or fuller than others. */
         MOVE,
     }
 
@@ -16,7 +16,7 @@ public interface RepairListener {
     enum Result {
         /** The shard was rebuilt or copied. */
         DONE,
-        /** The target node already had an intact copy. */
+        /** The target disk already had an intact copy. */
         INTACT,
         /** The attempt failed and will be retried. */
         FAILED,
@@ -31,7 +31,7 @@ public interface RepairListener {
     /**
      * Called with the result for one shard.
      *
-     * @param sizeBytes bytes written to the target node
+     * @param sizeBytes bytes written to the target disk
      */
     void onShardResult(Task task, Result result, long sizeBytes);
 }

@@ -2,24 +2,24 @@ package io.cyxcloud.repair.balance;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.MetadataResponse.HeldShardsResponse;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the chunks that have shards on a node, and locates chunks. All calls block. */
+/** Lists the chunks that have shards on a disk, and locates chunks. All calls block. */
 public interface HeldChunks {
     /** Returns the number of chunk partitions. */
     int partitions();
 
     /**
-     * Returns one ordered page of the shards that a node holds.
+     * Returns one ordered page of the shards that a disk holds.
      *
      * @param from the first chunk, or null to start at the beginning
      * @param chunksMax 1 to 1000
      */
-    HeldShardsResponse held(int partition, NodeId node, @Nullable ChunkId from, int chunksMax);
+    HeldShardsResponse held(int partition, DiskId disk, @Nullable ChunkId from, int chunksMax);
 
     /** Returns the chunk's location, or empty if the chunk is no longer referenced. */
     Optional<ChunkLocation> locate(ChunkId chunk);
@@ -39,8 +39,8 @@ public interface HeldChunks {
 
             @Override
             public HeldShardsResponse held(
-                    int partition, NodeId node, @Nullable ChunkId from, int chunksMax) {
-                return metadata.shardsOnNode(partition, node, from, chunksMax);
+                    int partition, DiskId disk, @Nullable ChunkId from, int chunksMax) {
+                return metadata.shardsOnDisk(partition, disk, from, chunksMax);
             }
 
             @Override

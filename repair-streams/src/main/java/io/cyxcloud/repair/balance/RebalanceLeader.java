@@ -3,11 +3,11 @@ package io.cyxcloud.repair.balance;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.codec.UnreadableRecordException;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.log.ConsumerLoop;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * group member assigned the single heartbeat partition. A new leader first reads recent move orders
  * from the log. Owns its thread and consumer.
  *
- * <p>Two processes may briefly both act as leader. This exceeds a node's rate limit by one burst
+ * <p>Two processes may briefly both act as leader. This exceeds a disk's rate limit by one burst
  * and is otherwise harmless, because a chunk with a pending move is skipped.
  */
 public final class RebalanceLeader implements AutoCloseable {

@@ -2,11 +2,11 @@ package io.cyxcloud.repair.balance;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
-import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.placement.api.row.ShardMove;
 import io.cyxcloud.repair.core.RepairCluster;
@@ -34,12 +34,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Orders shard moves in small steps. While the cluster is skewed it scans the chunks of the fullest
- * nodes, and it also scans all nodes cyclically for placement rule violations. The repair pipeline
- * executes the moves. Nothing is ordered until every writable node has reported its usage.
+ * disks, and it also scans all disks cyclically for placement rule violations. The repair pipeline
+ * executes the moves. Nothing is ordered until every writable disk has reported its usage.
  * Blocking; used by one thread of one process.
  */
 final class Rebalancer {
-    /** Per source node and step. At 400 KiB per shard this is over ten times the rate limit. */
+    /** Per source disk and step. At 400 KiB per shard this is over ten times the rate limit. */
     private static final int CHUNKS_PER_SOURCE_MAX = 20;
 
     /**
@@ -51,24 +51,24 @@ final class Rebalancer {
     /** Move orders of a previous leader that one step checks. */
     private static final int ADOPTED_PER_STEP_MAX = 500;
 
-    /** Source nodes scanned for balance per step. The next step continues with the others. */
+    /** Source disks scanned for balance per step. The next step continues with the others. */
     private static final int SOURCES_PER_STEP_MAX = 32;
 
-    /** Delay after a full scan of a node found nothing to move. A cluster map change ends it. */
+    /** Delay after a full scan of a disk found nothing to move. A cluster map change ends it. */
     private static final long BALANCE_SCAN_IDLE_MS = 600_000;
 
     /**
-     * Delay after a full rule scan of a node with no moves in flight and all chunks fully
+     * Delay after a full rule scan of a disk with no moves in flight and all chunks fully
      * redundant. A cluster map change ends it.
      */
     private static final long RULE_SCAN_IDLE_MS = 60_000;
 
-    /** Age after which a node's usage report is discarded. */
+    /** Age after which a disk's usage report is discarded. */
     private static final long USAGE_AGE_MS_MAX = 15_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
 
-    private record NodeUsage(long usedBytes, long atMs) {}
+    private record DiskUsage(long usedBytes, long atMs) {}
 
     private final BalanceLimits limits;
     private final HeldChunks chunks;
@@ -78,14 +78,14 @@ final class Rebalancer {
     private final MoveRateLimiter rateLimiter;
     private final InFlightMoves moves = new InFlightMoves();
     private final Map<ChunkId, ShardMoveRequested> inheritedOrders = new LinkedHashMap<>();
-    private final Map<NodeId, NodeUsage> usageByNode = new HashMap<>();
-    private final Map<NodeId, NodeChunkScan> balanceScans = new HashMap<>();
-    private final Map<NodeId, NodeChunkScan> ruleScans = new HashMap<>();
+    private final Map<DiskId, DiskUsage> usageByDisk = new HashMap<>();
+    private final Map<DiskId, DiskChunkScan> balanceScans = new HashMap<>();
+    private final Map<DiskId, DiskChunkScan> ruleScans = new HashMap<>();
     private RepairCluster cluster = RepairCluster.over(ClusterMap.EMPTY);
     private ClusterBalance balance = ClusterBalance.of(ClusterMap.EMPTY, Map.of());
-    private final Map<NodeId, Long> nextBalanceScanMs = new HashMap<>();
-    private final Map<NodeId, Long> nextRuleScanMs = new HashMap<>();
-    private final Set<NodeId> productiveSources = new HashSet<>();
+    private final Map<DiskId, Long> nextBalanceScanMs = new HashMap<>();
+    private final Map<DiskId, Long> nextRuleScanMs = new HashMap<>();
+    private final Set<DiskId> productiveSources = new HashSet<>();
     private long lastUnsettledMs;
     private boolean skewed;
     private int ruleScanCursor;
@@ -113,12 +113,12 @@ final class Rebalancer {
     }
 
     void onHeartbeat(Heartbeat heartbeat, long nowMs) {
-        usageByNode.put(heartbeat.node(), new NodeUsage(heartbeat.liveBytes(), nowMs));
+        usageByDisk.put(heartbeat.disk(), new DiskUsage(heartbeat.liveBytes(), nowMs));
     }
 
     /**
      * Takes over from a previous leader. No new move is ordered until the inherited orders have
-     * been checked, and every node's burst is treated as spent.
+     * been checked, and every disk's burst is treated as spent.
      *
      * @param recent orders within the move timeout, oldest first
      */
@@ -126,12 +126,12 @@ final class Rebalancer {
         reset();
         recent.forEach(order -> inheritedOrders.put(order.chunk(), order));
         rateLimiter.advance(nowMs, throttle.get());
-        map.get().nodes().forEach(rateLimiter::consumeBurst);
+        map.get().disks().forEach(rateLimiter::consumeBurst);
     }
 
     /** Discards all state after the loss of leadership. */
     void reset() {
-        usageByNode.clear();
+        usageByDisk.clear();
         moves.clear();
         inheritedOrders.clear();
         balanceScans.clear();
@@ -142,7 +142,7 @@ final class Rebalancer {
         skewed = false;
     }
 
-    /** Returns whether the nodes are balanced and no move is in flight. */
+    /** Returns whether the disks are balanced and no move is in flight. */
     boolean isIdle() {
         return !skewed && moves.count() == 0 && inheritedOrders.isEmpty();
     }
@@ -162,21 +162,21 @@ final class Rebalancer {
             adoptInheritedOrders();
             return;
         }
-        usageByNode.values().removeIf(node -> nowMs - node.atMs() > USAGE_AGE_MS_MAX);
-        List<NodeId> writableNodes =
-                now.nodes().stream()
-                        .filter(node -> node.health().acceptsShards())
-                        .map(NodeInfo::id)
+        usageByDisk.values().removeIf(disk -> nowMs - disk.atMs() > USAGE_AGE_MS_MAX);
+        List<DiskId> writableDisks =
+                now.disks().stream()
+                        .filter(disk -> disk.health().acceptsShards())
+                        .map(DiskInfo::id)
                         .toList();
-        balanceScans.keySet().retainAll(writableNodes);
-        ruleScans.keySet().retainAll(writableNodes);
+        balanceScans.keySet().retainAll(writableDisks);
+        ruleScans.keySet().retainAll(writableDisks);
         if (now.rebalancePaused()
-                || writableNodes.isEmpty()
-                || !usageByNode.keySet().containsAll(writableNodes)) {
+                || writableDisks.isEmpty()
+                || !usageByDisk.keySet().containsAll(writableDisks)) {
             return;
         }
-        Map<NodeId, Long> usedBytes = new HashMap<>();
-        usageByNode.forEach((node, usage) -> usedBytes.put(node, usage.usedBytes()));
+        Map<DiskId, Long> usedBytes = new HashMap<>();
+        usageByDisk.forEach((disk, usage) -> usedBytes.put(disk, usage.usedBytes()));
         balance = ClusterBalance.of(now, moves.projectedUsage(usedBytes));
         boolean wasSkewed = skewed;
         skewed = limits.isSkewed(skewed, balance.skew());
@@ -191,26 +191,26 @@ final class Rebalancer {
             scanForBalance(balance.sources(limits.skewEnd()), nowMs);
         }
         scanForViolations(
-                writableNodes.get(Math.floorMod(ruleScanCursor, writableNodes.size())), nowMs);
+                writableDisks.get(Math.floorMod(ruleScanCursor, writableDisks.size())), nowMs);
     }
 
     /**
-     * Scans one node at a time. The first nodes already cover most chunks, and scans in parallel
+     * Scans one disk at a time. The first disks already cover most chunks, and scans in parallel
      * would all visit the same chunks.
      */
-    private void scanForViolations(NodeId node, long nowMs) {
-        if (nextRuleScanMs.getOrDefault(node, 0L) > nowMs) {
+    private void scanForViolations(DiskId disk, long nowMs) {
+        if (nextRuleScanMs.getOrDefault(disk, 0L) > nowMs) {
             ruleScanCursor++;
             return;
         }
         boolean wrapped =
-                scanOf(ruleScans, node)
+                scanOf(ruleScans, disk)
                         .advance(RULE_SCAN_CHUNKS_MAX, chunk -> evaluate(chunk, nowMs));
         if (wrapped) {
             ruleScanCursor++;
         }
         if (wrapped && moves.count() == 0 && nowMs - lastUnsettledMs > RULE_SCAN_IDLE_MS) {
-            nextRuleScanMs.put(node, nowMs + RULE_SCAN_IDLE_MS);
+            nextRuleScanMs.put(disk, nowMs + RULE_SCAN_IDLE_MS);
         }
     }
 
@@ -230,9 +230,9 @@ final class Rebalancer {
         }
     }
 
-    private void scanForBalance(List<NodeId> sources, long nowMs) {
+    private void scanForBalance(List<DiskId> sources, long nowMs) {
         for (int i = 0; i < Math.min(SOURCES_PER_STEP_MAX, sources.size()); i++) {
-            NodeId source = sources.get(Math.floorMod(sourceCursor++, sources.size()));
+            DiskId source = sources.get(Math.floorMod(sourceCursor++, sources.size()));
             if (!rateLimiter.permits(source)
                     || nextBalanceScanMs.getOrDefault(source, 0L) > nowMs) {
                 continue;
@@ -246,8 +246,8 @@ final class Rebalancer {
         }
     }
 
-    private NodeChunkScan scanOf(Map<NodeId, NodeChunkScan> scans, NodeId node) {
-        return scans.computeIfAbsent(node, _ -> new NodeChunkScan(chunks, node));
+    private DiskChunkScan scanOf(Map<DiskId, DiskChunkScan> scans, DiskId disk) {
+        return scans.computeIfAbsent(disk, _ -> new DiskChunkScan(chunks, disk));
     }
 
     /**
@@ -282,8 +282,8 @@ final class Rebalancer {
     }
 
     private void order(ChunkLocation chunk, Move move, long nowMs) {
-        NodeInfo from = cluster.node(move.from()).orElseThrow();
-        NodeInfo to = cluster.node(move.to()).orElseThrow();
+        DiskInfo from = cluster.disk(move.from()).orElseThrow();
+        DiskInfo to = cluster.disk(move.to()).orElseThrow();
         int bytes = chunk.shardSizeBytes();
         orders.accept(
                 new ShardMoveRequested(

@@ -1,4 +1,4 @@
-/** Scans the shards of full nodes and orders moves to emptier ones. */
+/** Scans the shards of full disks and orders moves to emptier ones. */
 @NullMarked
 package io.cyxcloud.repair.balance;
 

@@ -1,6 +1,6 @@
 package io.cyxcloud.repair.core;
 
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 
 /**
@@ -13,17 +13,17 @@ import io.cyxcloud.repair.core.pace.BackgroundThrottle;
  * available shards are never throttled.
  *
  * @param repairsMax commands in flight
- * @param repairsPerNodeMax commands in flight per target node
+ * @param repairsPerDiskMax commands in flight per target disk
  * @param bytesMax bytes that in-flight repairs read and write; a single repair may exceed it
- * @param bytesPerNodeMax bytes to be written to one node; a single shard may exceed it
+ * @param bytesPerDiskMax bytes to be written to one disk; a single shard may exceed it
  * @param bytesPerLinkMax bytes that one datacenter receives from others, assuming that the nearest
  *     shards are read from the target's datacenter; a single repair may exceed it
  */
 public record RepairBudget(
         int repairsMax,
-        int repairsPerNodeMax,
+        int repairsPerDiskMax,
         long bytesMax,
-        long bytesPerNodeMax,
+        long bytesPerDiskMax,
         long bytesPerLinkMax) {
     /**
      * About 50 repairs of 4 MiB chunks or 7 of 32 MiB, which keeps agents busy while outcomes are
@@ -32,7 +32,7 @@ public record RepairBudget(
     public static final RepairBudget DEFAULT = of(64);
 
     private static final long BYTES_PER_REPAIR = 4L << 20;
-    private static final int NODE_DIVISOR = 4;
+    private static final int DISK_DIVISOR = 4;
     private static final int LINK_DIVISOR = 2;
     private static final int EIGHTHS = 8;
 
@@ -45,28 +45,28 @@ public record RepairBudget(
 
     public RepairBudget {
         if (repairsMax < 1
-                || repairsPerNodeMax < 1
+                || repairsPerDiskMax < 1
                 || bytesMax < 1
-                || bytesPerNodeMax < 1
+                || bytesPerDiskMax < 1
                 || bytesPerLinkMax < 1
-                || bytesPerNodeMax > bytesMax) {
+                || bytesPerDiskMax > bytesMax) {
             throw new IllegalArgumentException(
-                    "repair budget limits must be positive, and bytesPerNodeMax at most bytesMax: "
+                    "repair budget limits must be positive, and bytesPerDiskMax at most bytesMax: "
                             + this);
         }
     }
 
     /**
-     * Returns a budget of 4 MiB per repair. One node may receive a quarter of it, and one
+     * Returns a budget of 4 MiB per repair. One disk may receive a quarter of it, and one
      * datacenter half of it from others.
      */
     public static RepairBudget of(int repairsMax) {
         long bytesMax = repairsMax * BYTES_PER_REPAIR;
         return new RepairBudget(
                 repairsMax,
-                Math.ceilDiv(repairsMax, NODE_DIVISOR),
+                Math.ceilDiv(repairsMax, DISK_DIVISOR),
                 bytesMax,
-                bytesMax / NODE_DIVISOR,
+                bytesMax / DISK_DIVISOR,
                 bytesMax / LINK_DIVISOR);
     }
 
@@ -82,10 +82,10 @@ public record RepairBudget(
                         unthrottledMax * effectiveFraction(urgency, throttle.ofCluster()) + phase);
     }
 
-    /** Returns how many commands may be in flight to one target node. */
-    int repairsPerNodeMax(Urgency urgency, BackgroundThrottle throttle, NodeId node) {
+    /** Returns how many commands may be in flight to one target disk. */
+    int repairsPerDiskMax(Urgency urgency, BackgroundThrottle throttle, DiskId disk) {
         return Math.max(
-                1, (int) (repairsPerNodeMax * effectiveFraction(urgency, throttle.of(node))));
+                1, (int) (repairsPerDiskMax * effectiveFraction(urgency, throttle.of(disk))));
     }
 
     private static double effectiveFraction(Urgency urgency, double fraction) {

@@ -2,14 +2,14 @@ package io.cyxcloud.repair.core;
 
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.SpreadLimits;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.selection.core.Placement;
 import io.cyxcloud.placement.selection.core.PlacementChoice.Chosen;
-import io.cyxcloud.placement.selection.core.PlacementChoice.TooFewNodes;
+import io.cyxcloud.placement.selection.core.PlacementChoice.TooFewDisks;
 import io.cyxcloud.placement.selection.core.SpreadRules;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** A view of one cluster map epoch for repair decisions. Thread-safe. */
 public final class RepairCluster {
     private final long epoch;
-    private final Map<NodeId, NodeInfo> nodes = new HashMap<>();
+    private final Map<DiskId, DiskInfo> disks = new HashMap<>();
     private final Placement placement;
     private final ClusterMap map;
 
@@ -32,7 +32,7 @@ public final class RepairCluster {
 
     private RepairCluster(ClusterMap map) {
         epoch = map.epoch();
-        map.nodes().forEach(node -> nodes.put(node.id(), node));
+        map.disks().forEach(disk -> disks.put(disk.id(), disk));
         placement = Placement.over(map);
         rebalancePaused = map.rebalancePaused();
         this.map = map;
@@ -46,24 +46,24 @@ public final class RepairCluster {
         return epoch;
     }
 
-    /** Returns whether an operator paused all moves except those off draining nodes. */
+    /** Returns whether an operator paused all moves except those off draining disks. */
     public boolean isRebalancePaused() {
         return rebalancePaused;
     }
 
-    /** Returns the nodes that accept new shards, in no particular order. */
-    public Stream<NodeInfo> writableNodes() {
-        return nodes.values().stream().filter(node -> node.health().acceptsShards());
+    /** Returns the disks that accept new shards, in no particular order. */
+    public Stream<DiskInfo> writableDisks() {
+        return disks.values().stream().filter(disk -> disk.health().acceptsShards());
     }
 
-    public Optional<NodeInfo> node(NodeId id) {
-        return Optional.ofNullable(nodes.get(id));
+    public Optional<DiskInfo> disk(DiskId id) {
+        return Optional.ofNullable(disks.get(id));
     }
 
-    /** Returns the node's datacenter, or an empty string for an unknown node. */
-    String datacenter(NodeId id) {
-        NodeInfo node = nodes.get(id);
-        return node == null ? "" : node.location().datacenter();
+    /** Returns the disk's datacenter, or an empty string for an unknown disk. */
+    String datacenter(DiskId id) {
+        DiskInfo disk = disks.get(id);
+        return disk == null ? "" : disk.location().datacenter();
     }
 
     /**
@@ -75,51 +75,51 @@ public final class RepairCluster {
     }
 
     /**
-     * Returns whether the node failed but may still return, because it is a member without a
+     * Returns whether the disk failed but may still return, because it is a member without a
      * replacement.
      */
-    boolean mayReturn(NodeId id) {
-        return node(id).filter(
-                        node -> node.health() == NodeHealth.FAILED && node.successor() == null)
+    boolean mayReturn(DiskId id) {
+        return disk(id).filter(
+                        disk -> disk.health() == DiskHealth.FAILED && disk.successor() == null)
                 .isPresent();
     }
 
     /**
-     * Returns whether repairs that had to wait under an earlier map may proceed now: another node
+     * Returns whether repairs that had to wait under an earlier map may proceed now: another disk
      * accepts shards, or a failed one will not return.
      */
     public boolean unblocksRepairsOf(RepairCluster earlier) {
-        return nodes.values().stream()
-                .anyMatch(node ->
-                        node.health().acceptsShards()
-                                ? earlier.node(node.id())
+        return disks.values().stream()
+                .anyMatch(disk ->
+                        disk.health().acceptsShards()
+                                ? earlier.disk(disk.id())
                                         .filter(old -> old.health().acceptsShards())
                                         .isEmpty()
-                                : isGone(node)
-                                        && earlier.node(node.id())
+                                : isGone(disk)
+                                        && earlier.disk(disk.id())
                                                 .filter(RepairCluster::isGone)
                                                 .isEmpty());
     }
 
-    private static boolean isGone(NodeInfo node) {
-        return node.health() == NodeHealth.OFFLINE || node.successor() != null;
+    private static boolean isGone(DiskInfo disk) {
+        return disk.health() == DiskHealth.OFFLINE || disk.successor() != null;
     }
 
-    /** Returns the node that replaces this one, if any. */
-    Optional<NodeInfo> successor(NodeId id) {
-        return node(id).map(NodeInfo::successor).flatMap(this::node);
+    /** Returns the disk that replaces this one, if any. */
+    Optional<DiskInfo> successor(DiskId id) {
+        return disk(id).map(DiskInfo::successor).flatMap(this::disk);
     }
 
-    /** Returns the writable nodes in placement's order of preference for the chunk. */
-    Stream<NodeInfo> preferred(ChunkId chunk, StorageClass rules) {
+    /** Returns the writable disks in placement's order of preference for the chunk. */
+    Stream<DiskInfo> preferred(ChunkId chunk, StorageClass rules) {
         return switch (placement.choose(chunk, rules)) {
             case Chosen chosen ->
-                    Stream.concat(chosen.nodes().stream(), chosen.alternates().stream())
-                            .filter(node -> node.health().acceptsShards());
-            case TooFewNodes _ ->
-                    nodes.values().stream()
-                            .filter(node -> node.health().acceptsShards())
-                            .sorted(Comparator.comparing(NodeInfo::id));
+                    Stream.concat(chosen.disks().stream(), chosen.alternates().stream())
+                            .filter(disk -> disk.health().acceptsShards());
+            case TooFewDisks _ ->
+                    disks.values().stream()
+                            .filter(disk -> disk.health().acceptsShards())
+                            .sorted(Comparator.comparing(DiskInfo::id));
         };
     }
 }

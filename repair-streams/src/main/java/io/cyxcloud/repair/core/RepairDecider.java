@@ -6,7 +6,7 @@ import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.repair.core.RepairDecision.Idle;
 import io.cyxcloud.repair.core.RepairDecision.IdleReason;
 import io.cyxcloud.repair.core.RepairDecision.Send;
@@ -21,7 +21,7 @@ import java.util.List;
  * <p>Released and fully redundant chunks have no row and are never passed in.
  */
 public final class RepairDecider {
-    /** Retry delay when all target nodes are busy. Some repairs will have ended by then. */
+    /** Retry delay when all target disks are busy. Some repairs will have ended by then. */
     private static final long BUSY_RETRY_MS = 1_000;
 
     private final RepairLimits limits;
@@ -74,14 +74,14 @@ public final class RepairDecider {
         List<ShardTarget> targets =
                 targetChooser.choose(
                         requested,
-                        row.failedNodes(),
-                        load.nodesWithCapacity(urgency, survey, requested, cluster),
+                        row.failedDisks(),
+                        load.disksWithCapacity(urgency, survey, requested, cluster),
                         urgency.rank() >= Urgency.PATIENT.rank());
         if (targets.isEmpty()) {
-            return targetChooser.choose(requested, row.failedNodes(), _ -> true, false).isEmpty()
+            return targetChooser.choose(requested, row.failedDisks(), _ -> true, false).isEmpty()
                     ? new Wait(
                             IdleReason.NO_TARGET, nowMs + limits.noTargetMs(nowMs - row.sinceMs()))
-                    : new Wait(IdleReason.NODE_BUDGET, nowMs + BUSY_RETRY_MS);
+                    : new Wait(IdleReason.DISK_BUDGET, nowMs + BUSY_RETRY_MS);
         }
         return new Send(
                 RepairScheduled.of(
@@ -103,7 +103,7 @@ public final class RepairDecider {
         boolean isReplaced =
                 row.layout().holders().stream()
                         .filter(holder -> row.draining().contains(holder.index()))
-                        .anyMatch(holder -> cluster.successor(holder.node()).isPresent());
+                        .anyMatch(holder -> cluster.successor(holder.disk()).isPresent());
         if (isReplaced) {
             return "on a disk that is being replaced";
         }
@@ -111,13 +111,13 @@ public final class RepairDecider {
                 row.layout().holders().stream()
                         .filter(holder -> row.draining().contains(holder.index()))
                         .anyMatch(holder ->
-                                cluster.node(holder.node())
-                                        .filter(NodeInfo::isDraining)
+                                cluster.disk(holder.disk())
+                                        .filter(DiskInfo::isDraining)
                                         .isPresent());
         return isDrained ? "on draining disks only" : "rebalancing move";
     }
 
-    /** Returns the missing shards that no returning node can bring back. */
+    /** Returns the missing shards that no returning disk can bring back. */
     private static List<Integer> permanentlyMissing(RepairRow row, RepairCluster cluster) {
         return row.missing().stream()
                 .filter(index ->
@@ -129,6 +129,6 @@ public final class RepairDecider {
     private static boolean mayComeBack(ShardHolder holder, int index, RepairCluster cluster) {
         return holder.index() == index
                 && holder.state() == ShardState.STORED
-                && cluster.mayReturn(holder.node());
+                && cluster.mayReturn(holder.disk());
     }
 }

@@ -21,18 +21,18 @@ public sealed interface RepairDecision {
     enum IdleReason {
         /** No shard is missing or needs to move. */
         HEALTHY,
-        /** The available shards cannot be decoded. Only a returning node can help. */
+        /** The available shards cannot be decoded. Only a returning disk can help. */
         LOST,
         /** A command is in flight and its lease has not expired. */
         IN_FLIGHT,
         /** The backoff after the last attempt has not elapsed. */
         BACKOFF,
-        /** The failed nodes are still within their grace period. */
+        /** The failed disks are still within their grace period. */
         GRACE,
-        /** No node is eligible for any of the shards. */
+        /** No disk is eligible for any of the shards. */
         NO_TARGET,
-        /** All eligible nodes are at their repair limit. */
-        NODE_BUDGET,
+        /** All eligible disks are at their repair limit. */
+        DISK_BUDGET,
         /** The repair budget is exhausted. */
         BUDGET
     }

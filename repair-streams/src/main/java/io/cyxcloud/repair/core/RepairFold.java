@@ -15,7 +15,7 @@ import io.cyxcloud.events.repair.RepairEvent.RepairCancelled;
 import io.cyxcloud.events.repair.RepairEvent.RepairFailed;
 import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.repair.ShardTarget;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.repair.row.RepairRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  * Folds chunk events and repair outcomes into a chunk's row. The row is null when nothing needs to
  * be repaired or moved.
  *
- * <p>A shard counts as rebuilt only through its node's acknowledgement, which arrives as a new
+ * <p>A shard counts as rebuilt only through its disk's acknowledgement, which arrives as a new
  * chunk event. A repair outcome only ends the command.
  */
 public final class RepairFold {
-    /** Number of failed target nodes remembered per chunk. */
-    private static final int FAILED_NODES_MAX = 16;
+    /** Number of failed target disks remembered per chunk. */
+    private static final int FAILED_DISKS_MAX = 16;
 
     /** Tolerated between repair processes. */
     private static final long CLOCK_SKEW_MS_MAX = 10_000;
@@ -144,10 +144,10 @@ public final class RepairFold {
         if (command == null) {
             return row;
         }
-        List<NodeId> failed = new ArrayList<>(row.failedNodes());
+        List<DiskId> failed = new ArrayList<>(row.failedDisks());
         for (ShardTarget target : command.targets()) {
             if (!row.finishedShards().contains(target.index())) {
-                failed.add(target.node());
+                failed.add(target.disk());
             }
         }
         return finishAttempt(row, failed, limits, nowMs);
@@ -157,23 +157,23 @@ public final class RepairFold {
     private static RepairRow applyOutcome(
             RepairRow row,
             RepairEvent event,
-            NodeId node,
+            DiskId disk,
             int attempt,
             boolean didFail,
             RepairLimits limits,
             long nowMs) {
         RepairScheduled command = row.inFlight();
-        ShardTarget target = new ShardTarget(event.shard().index(), node);
+        ShardTarget target = new ShardTarget(event.shard().index(), disk);
         if (command == null
                 || (attempt != 0 && attempt != command.attempt())
                 || !command.targets().contains(target)
                 || row.finishedShards().contains(target.index())) {
             return row;
         }
-        List<NodeId> failed = new ArrayList<>(row.failedNodes());
-        failed.remove(node);
+        List<DiskId> failed = new ArrayList<>(row.failedDisks());
+        failed.remove(disk);
         if (didFail) {
-            failed.add(node);
+            failed.add(disk);
         }
         List<Integer> completed = new ArrayList<>(row.finishedShards());
         completed.add(target.index());
@@ -184,15 +184,15 @@ public final class RepairFold {
 
     /**
      * Ends the attempt and starts a backoff. The backoff also follows a success, because the chunk
-     * would otherwise be rebuilt again before the nodes' acknowledgements arrive. It grows with
+     * would otherwise be rebuilt again before the disks' acknowledgements arrive. It grows with
      * each attempt that restores no shard, whatever the agent reported.
      */
     private static RepairRow finishAttempt(
-            RepairRow row, List<NodeId> failed, RepairLimits limits, long nowMs) {
+            RepairRow row, List<DiskId> failed, RepairLimits limits, long nowMs) {
         long backoffEndMs = nowMs + limits.backoffMsAfter(row.attempts());
-        List<NodeId> last = failed.stream().distinct().toList();
+        List<DiskId> last = failed.stream().distinct().toList();
         return row.withEnded(
-                last.subList(Math.max(0, last.size() - FAILED_NODES_MAX), last.size()),
+                last.subList(Math.max(0, last.size() - FAILED_DISKS_MAX), last.size()),
                 backoffEndMs,
                 backoffEndMs);
     }

@@ -3,11 +3,11 @@ package io.cyxcloud.repair.core;
 /**
  * Timing of repairs and their retries, in milliseconds.
  *
- * @param graceMs time that a failed node has to return while the urgency is {@link Urgency#PATIENT}
+ * @param graceMs time that a failed disk has to return while the urgency is {@link Urgency#PATIENT}
  * @param leaseMs time after which a command without an outcome is retried
  * @param backoffMs backoff after the first failed attempt; doubles with each further one
  * @param backoffMsMax upper bound of the backoff; a repair is never abandoned
- * @param noTargetMs initial retry delay when no node can accept a shard
+ * @param noTargetMs initial retry delay when no disk can accept a shard
  */
 public record RepairLimits(
         long graceMs, long leaseMs, long backoffMs, long backoffMsMax, long noTargetMs) {
@@ -44,7 +44,7 @@ public record RepairLimits(
     }
 
     /**
-     * Returns the retry delay when no node can accept a shard: a quarter of its age, within bounds.
+     * Returns the retry delay when no disk can accept a shard: a quarter of its age, within bounds.
      *
      * @param ageMs how long the shards have been missing
      */

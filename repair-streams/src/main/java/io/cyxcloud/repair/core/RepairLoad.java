@@ -6,7 +6,7 @@ import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 import java.util.HashMap;
 import java.util.List;
@@ -29,8 +29,8 @@ public final class RepairLoad {
     private final RepairBudget budget;
     private final Supplier<BackgroundThrottle> throttle;
     private final Map<ChunkId, Reservation> repairs = new HashMap<>();
-    private final Map<NodeId, Integer> countByNode = new HashMap<>();
-    private final Map<NodeId, Long> bytesByNode = new HashMap<>();
+    private final Map<DiskId, Integer> countByDisk = new HashMap<>();
+    private final Map<DiskId, Long> bytesByDisk = new HashMap<>();
     private final Map<String, Long> bytesByDatacenter = new HashMap<>();
     private final Map<TaskRepairLoad, Urgency> blockedByTask = new HashMap<>();
     private long bytes;
@@ -95,25 +95,25 @@ public final class RepairLoad {
     }
 
     /**
-     * Returns a predicate for nodes that can accept another shard and whose datacenter can receive
+     * Returns a predicate for disks that can accept another shard and whose datacenter can receive
      * its source shards. It caches per datacenter, so use it for one decision on one thread.
      */
-    Predicate<NodeId> nodesWithCapacity(
+    Predicate<DiskId> disksWithCapacity(
             Urgency urgency, ChunkLayout survey, List<Integer> shards, RepairCluster cluster) {
         Map<String, Boolean> links = new HashMap<>();
-        return node ->
-                hasCapacity(node, urgency, survey)
+        return disk ->
+                hasCapacity(disk, urgency, survey)
                         && links.computeIfAbsent(
-                                cluster.datacenter(node),
+                                cluster.datacenter(disk),
                                 there -> hasLinkCapacity(there, survey, shards, cluster));
     }
 
-    private boolean hasCapacity(NodeId node, Urgency urgency, ChunkLayout survey) {
-        int count = countByNode.getOrDefault(node, 0);
+    private boolean hasCapacity(DiskId disk, Urgency urgency, ChunkLayout survey) {
+        int count = countByDisk.getOrDefault(disk, 0);
         return count == 0
-                || (count < budget.repairsPerNodeMax(urgency, throttle.get(), node)
-                        && bytesByNode.getOrDefault(node, 0L) + survey.shardSizeBytes()
-                                <= budget.bytesPerNodeMax());
+                || (count < budget.repairsPerDiskMax(urgency, throttle.get(), disk)
+                        && bytesByDisk.getOrDefault(disk, 0L) + survey.shardSizeBytes()
+                                <= budget.bytesPerDiskMax());
     }
 
     private boolean hasLinkCapacity(
@@ -135,7 +135,7 @@ public final class RepairLoad {
                         survey.shardSizeBytes(),
                         bytesOf(survey, shards),
                         targets.stream()
-                                .map(target -> cluster.datacenter(target.node()))
+                                .map(target -> cluster.datacenter(target.disk()))
                                 .distinct()
                                 .collect(
                                         Collectors.toMap(
@@ -149,8 +149,8 @@ public final class RepairLoad {
                 .inboundBytes()
                 .forEach((there, more) -> bytesByDatacenter.merge(there, more, Long::sum));
         for (ShardTarget target : targets) {
-            countByNode.merge(target.node(), 1, Integer::sum);
-            bytesByNode.merge(target.node(), reservation.shardBytes(), Long::sum);
+            countByDisk.merge(target.disk(), 1, Integer::sum);
+            bytesByDisk.merge(target.disk(), reservation.shardBytes(), Long::sum);
         }
     }
 
@@ -167,11 +167,11 @@ public final class RepairLoad {
                         bytesByDatacenter.compute(
                                 there, (_, sum) -> sum == null || sum <= less ? null : sum - less));
         for (ShardTarget target : reservation.targets()) {
-            if (countByNode.merge(target.node(), -1, Integer::sum) == 0) {
-                countByNode.remove(target.node());
-                bytesByNode.remove(target.node());
+            if (countByDisk.merge(target.disk(), -1, Integer::sum) == 0) {
+                countByDisk.remove(target.disk());
+                bytesByDisk.remove(target.disk());
             } else {
-                bytesByNode.merge(target.node(), -reservation.shardBytes(), Long::sum);
+                bytesByDisk.merge(target.disk(), -reservation.shardBytes(), Long::sum);
             }
         }
     }
@@ -188,7 +188,7 @@ public final class RepairLoad {
                 survey.holders().stream()
                         .filter(holder -> holder.state() == ShardState.STORED)
                         .filter(holder -> !shards.contains(holder.index()))
-                        .filter(holder -> cluster.datacenter(holder.node()).equals(datacenter))
+                        .filter(holder -> cluster.datacenter(holder.disk()).equals(datacenter))
                         .map(ShardHolder::index)
                         .collect(Collectors.toSet());
         int read = survey.scheme().shardsRead(shards);

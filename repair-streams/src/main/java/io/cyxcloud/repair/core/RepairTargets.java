@@ -5,9 +5,9 @@ import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.FailureDomain;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.StorageClass;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,13 +23,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the target nodes for the shards of one chunk. It prefers the replacement that an operator
- * named for the shard's node, then the original node if it is alive and writable, then placement's
- * choice. It never puts two shards on one node, exceeds a failure domain's limit, or leaves the
+ * Chooses the target disks for the shards of one chunk. It prefers the replacement that an operator
+ * named for the shard's disk, then the original disk if it is alive and writable, then placement's
+ * choice. It never puts two shards on one disk, exceeds a failure domain's limit, or leaves the
  * chunk's region. Racks and then hosts with fewer shards of the chunk come first.
  *
- * <p>Each shard index is counted on one of its copies. A node with only a spare copy, such as one
- * that returned after its shard was rebuilt, is used when no other node is eligible. A node whose
+ * <p>Each shard index is counted on one of its copies. A disk with only a spare copy, such as one
+ * that returned after its shard was rebuilt, is used when no other disk is eligible. A disk whose
  * copy is being deleted is excluded until it confirms the deletion, because it might delete the new
  * shard.
  *
@@ -40,20 +40,20 @@ final class RepairTargets {
     private final ChunkLayout survey;
     private final RepairCluster cluster;
     private final StorageClass rules;
-    private final Set<NodeId> occupied = new HashSet<>();
-    private final Set<NodeId> spare = new HashSet<>();
-    private final Set<NodeId> excluded = new HashSet<>();
+    private final Set<DiskId> occupied = new HashSet<>();
+    private final Set<DiskId> spare = new HashSet<>();
+    private final Set<DiskId> excluded = new HashSet<>();
 
-    /** One entry per counted shard. A node with the only copies of two shards appears twice. */
-    private final List<NodeInfo> counted = new ArrayList<>();
+    /** One entry per counted shard. A disk with the only copies of two shards appears twice. */
+    private final List<DiskInfo> counted = new ArrayList<>();
 
-    private @Nullable List<NodeInfo> preferred;
+    private @Nullable List<DiskInfo> preferred;
 
     /**
      * Counts the existing copies.
      *
      * @param requested shards that are missing, or that must move and so do not count on their
-     *     current node; all others are available or being written
+     *     current disk; all others are available or being written
      * @param isMove true if the wanted shards must move, false if they are missing
      */
     private RepairTargets(
@@ -70,17 +70,17 @@ final class RepairTargets {
         for (ShardHolder holder : survey.holders()) {
             boolean isMoving = isMove && isStored(holder) && requested.contains(holder.index());
             if (isMoving || holder.retired()) {
-                excluded.add(holder.node());
+                excluded.add(holder.disk());
             }
             if (!isMoving) {
                 staying.add(holder);
             }
         }
-        Map<Integer, List<NodeInfo>> copies = copies(staying, Set.copyOf(requested));
+        Map<Integer, List<DiskInfo>> copies = copies(staying, Set.copyOf(requested));
         // Count shards with a single copy first, because they leave no choice.
-        copies.values().stream().filter(nodes -> nodes.size() == 1).forEach(this::count);
-        copies.values().stream().filter(nodes -> nodes.size() > 1).forEach(this::count);
-        copies.values().forEach(nodes -> nodes.forEach(node -> spare.add(node.id())));
+        copies.values().stream().filter(disks -> disks.size() == 1).forEach(this::count);
+        copies.values().stream().filter(disks -> disks.size() > 1).forEach(this::count);
+        copies.values().forEach(disks -> disks.forEach(disk -> spare.add(disk.id())));
         spare.removeAll(occupied);
     }
 
@@ -90,26 +90,26 @@ final class RepairTargets {
         return new RepairTargets(chunk, survey, missing, false, cluster);
     }
 
-    /** Returns a chooser for shards that must move off their nodes. */
+    /** Returns a chooser for shards that must move off their disks. */
     static RepairTargets ofMoving(
             ChunkId chunk, ChunkLayout survey, List<Integer> moving, RepairCluster cluster) {
         return new RepairTargets(chunk, survey, moving, true, cluster);
     }
 
-    /** Returns the nodes that store each index or, if there are none, the nodes assigned to it. */
-    private Map<Integer, List<NodeInfo>> copies(List<ShardHolder> holders, Set<Integer> missing) {
-        Map<Integer, List<NodeInfo>> copies = new TreeMap<>();
-        Map<Integer, List<NodeInfo>> awaited = new TreeMap<>();
+    /** Returns the disks that store each index or, if there are none, the disks assigned to it. */
+    private Map<Integer, List<DiskInfo>> copies(List<ShardHolder> holders, Set<Integer> missing) {
+        Map<Integer, List<DiskInfo>> copies = new TreeMap<>();
+        Map<Integer, List<DiskInfo>> awaited = new TreeMap<>();
         for (ShardHolder holder : holders) {
             boolean isStored = isStored(holder);
             if (isStored || (isAwaited(holder) && !missing.contains(holder.index()))) {
-                cluster.node(holder.node())
-                        .filter(node -> node.health().shardsAvailable())
-                        .filter(node -> !node.isDraining() || !missing.contains(holder.index()))
-                        .ifPresent(node ->
+                cluster.disk(holder.disk())
+                        .filter(disk -> disk.health().shardsAvailable())
+                        .filter(disk -> !disk.isDraining() || !missing.contains(holder.index()))
+                        .ifPresent(disk ->
                                 (isStored ? copies : awaited)
                                         .computeIfAbsent(holder.index(), _ -> new ArrayList<>())
-                                        .add(node));
+                                        .add(disk));
             }
         }
         awaited.forEach(copies::putIfAbsent);
@@ -117,46 +117,46 @@ final class RepairTargets {
     }
 
     /**
-     * Counts an index on one of its nodes, preferring an unoccupied node in the emptiest datacenter
-     * and host. A copy on a draining node comes last: the copy that was made from it is not spare.
+     * Counts an index on one of its disks, preferring an unoccupied disk in the emptiest datacenter
+     * and host. A copy on a draining disk comes last: the copy that was made from it is not spare.
      */
-    private void count(List<NodeInfo> nodes) {
-        nodes.stream()
+    private void count(List<DiskInfo> disks) {
+        disks.stream()
                 .min(
-                        Comparator.comparing(NodeInfo::isDraining)
-                                .thenComparing(node -> occupied.contains(node.id()))
+                        Comparator.comparing(DiskInfo::isDraining)
+                                .thenComparing(disk -> occupied.contains(disk.id()))
                                 .thenComparingInt(
-                                        node -> FailureDomain.DATACENTER.countWith(node, counted))
+                                        disk -> FailureDomain.DATACENTER.countWith(disk, counted))
                                 .thenComparingInt(
-                                        node -> FailureDomain.HOST.countWith(node, counted)))
+                                        disk -> FailureDomain.HOST.countWith(disk, counted)))
                 .ifPresent(this::occupy);
     }
 
     /**
-     * Returns a target for each shard that has an eligible node.
+     * Returns a target for each shard that has an eligible disk.
      *
-     * @param avoided nodes that failed recently; used only if there is no other
-     * @param hasCapacity tests whether a node can accept a shard now
-     * @param waitForSuccessor whether a shard waits for a busy replacement node instead of going
+     * @param avoided disks that failed recently; used only if there is no other
+     * @param hasCapacity tests whether a disk can accept a shard now
+     * @param waitForSuccessor whether a shard waits for a busy replacement disk instead of going
      *     elsewhere
      */
     List<ShardTarget> choose(
             List<Integer> indexes,
-            Collection<NodeId> avoided,
-            Predicate<NodeId> hasCapacity,
+            Collection<DiskId> avoided,
+            Predicate<DiskId> hasCapacity,
             boolean waitForSuccessor) {
-        Map<Integer, NodeId> targets = new TreeMap<>();
-        Predicate<NodeInfo> free = node -> isFree(node) && hasCapacity.test(node.id());
-        Predicate<NodeInfo> good = free.and(node -> !avoided.contains(node.id()));
-        Predicate<NodeInfo> best = good.and(node -> !spare.contains(node.id()));
+        Map<Integer, DiskId> targets = new TreeMap<>();
+        Predicate<DiskInfo> free = disk -> isFree(disk) && hasCapacity.test(disk.id());
+        Predicate<DiskInfo> good = free.and(disk -> !avoided.contains(disk.id()));
+        Predicate<DiskInfo> best = good.and(disk -> !spare.contains(disk.id()));
         Set<Integer> waiting = new HashSet<>();
         for (int index : indexes) {
             successors(index)
-                    .filter(node -> isFree(node) && !avoided.contains(node.id()))
+                    .filter(disk -> isFree(disk) && !avoided.contains(disk.id()))
                     .findFirst()
-                    .ifPresent(node -> {
-                        if (hasCapacity.test(node.id())) {
-                            assign(targets, index, node);
+                    .ifPresent(disk -> {
+                        if (hasCapacity.test(disk.id())) {
+                            assign(targets, index, disk);
                         } else if (waitForSuccessor) {
                             waiting.add(index);
                         }
@@ -167,7 +167,7 @@ final class RepairTargets {
                 previousHolders(index)
                         .filter(best)
                         .findFirst()
-                        .ifPresent(node -> assign(targets, index, node));
+                        .ifPresent(disk -> assign(targets, index, disk));
             }
         }
         for (int index : indexes) {
@@ -177,7 +177,7 @@ final class RepairTargets {
                         .or(() -> elsewhere(good))
                         .or(() -> previousHolders(index).filter(free).findFirst())
                         .or(() -> elsewhere(free))
-                        .ifPresent(node -> assign(targets, index, node));
+                        .ifPresent(disk -> assign(targets, index, disk));
             }
         }
         return targets.entrySet().stream()
@@ -185,38 +185,38 @@ final class RepairTargets {
                 .toList();
     }
 
-    private void assign(Map<Integer, NodeId> targets, int index, NodeInfo node) {
-        occupy(node);
-        targets.put(index, node.id());
+    private void assign(Map<Integer, DiskId> targets, int index, DiskInfo disk) {
+        occupy(disk);
+        targets.put(index, disk.id());
     }
 
-    /** Returns the replacements of the nodes that stored the shard. */
-    private Stream<NodeInfo> successors(int index) {
+    /** Returns the replacements of the disks that stored the shard. */
+    private Stream<DiskInfo> successors(int index) {
         return survey.holders().stream()
                 .filter(holder -> holder.index() == index && isStored(holder))
-                .flatMap(holder -> cluster.successor(holder.node()).stream());
+                .flatMap(holder -> cluster.successor(holder.disk()).stream());
     }
 
-    /** Returns the nodes that held the shard or were assigned to it. */
-    private Stream<NodeInfo> previousHolders(int index) {
+    /** Returns the disks that held the shard or were assigned to it. */
+    private Stream<DiskInfo> previousHolders(int index) {
         return survey.holders().stream()
                 .filter(holder -> holder.index() == index)
                 .filter(holder -> isAwaited(holder) || holder.state() != ShardState.NOT_SEEN)
-                .flatMap(holder -> cluster.node(holder.node()).stream());
+                .flatMap(holder -> cluster.disk(holder.disk()).stream());
     }
 
-    private Optional<NodeInfo> elsewhere(Predicate<NodeInfo> free) {
-        Comparator<NodeInfo> emptiest =
+    private Optional<DiskInfo> elsewhere(Predicate<DiskInfo> free) {
+        Comparator<DiskInfo> emptiest =
                 Comparator.comparingInt(
-                                (NodeInfo node) -> FailureDomain.RACK.countWith(node, counted))
-                        .thenComparingInt(node -> FailureDomain.HOST.countWith(node, counted));
+                                (DiskInfo disk) -> FailureDomain.RACK.countWith(disk, counted))
+                        .thenComparingInt(disk -> FailureDomain.HOST.countWith(disk, counted));
         return preferred().stream()
                 .filter(free)
-                .reduce((best, node) -> emptiest.compare(node, best) < 0 ? node : best);
+                .reduce((best, disk) -> emptiest.compare(disk, best) < 0 ? disk : best);
     }
 
-    private List<NodeInfo> preferred() {
-        List<NodeInfo> known = preferred;
+    private List<DiskInfo> preferred() {
+        List<DiskInfo> known = preferred;
         if (known == null) {
             known = cluster.preferred(chunk, rules).toList();
             preferred = known;
@@ -232,16 +232,16 @@ final class RepairTargets {
         return holder.assigned() && holder.state() == ShardState.NOT_SEEN;
     }
 
-    private boolean isFree(NodeInfo node) {
-        return node.health().acceptsShards()
-                && !occupied.contains(node.id())
-                && !excluded.contains(node.id())
-                && rules.allows(node.location().datacenter())
-                && cluster.limits(rules).admits(node, counted);
+    private boolean isFree(DiskInfo disk) {
+        return disk.health().acceptsShards()
+                && !occupied.contains(disk.id())
+                && !excluded.contains(disk.id())
+                && rules.allows(disk.location().datacenter())
+                && cluster.limits(rules).admits(disk, counted);
     }
 
-    private void occupy(NodeInfo node) {
-        occupied.add(node.id());
-        counted.add(node);
+    private void occupy(DiskInfo disk) {
+        occupied.add(disk.id());
+        counted.add(disk);
     }
 }

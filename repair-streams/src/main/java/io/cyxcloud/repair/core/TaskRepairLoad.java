@@ -3,7 +3,7 @@ package io.cyxcloud.repair.core;
 import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +30,10 @@ public final class TaskRepairLoad {
         return load.hasCapacity(this, urgency, survey, shards, nowMs);
     }
 
-    /** Returns a predicate for nodes that can accept another shard. Valid for one decision. */
-    Predicate<NodeId> nodesWithCapacity(
+    /** Returns a predicate for disks that can accept another shard. Valid for one decision. */
+    Predicate<DiskId> disksWithCapacity(
             Urgency urgency, ChunkLayout survey, List<Integer> shards, RepairCluster cluster) {
-        return load.nodesWithCapacity(urgency, survey, shards, cluster);
+        return load.disksWithCapacity(urgency, survey, shards, cluster);
     }
 
     /**

@@ -15,9 +15,9 @@ public enum Urgency {
      * shard that its local group can still rebuild.
      */
     SOON(2),
-    /** The chunk is above the repair threshold, so a failed node is given time to return. */
+    /** The chunk is above the repair threshold, so a failed disk is given time to return. */
     PATIENT(3),
-    /** No shard is missing, but some must move to other nodes. */
+    /** No shard is missing, but some must move to other disks. */
     MOVE(4);
 
     private final int rank;

@@ -1,4 +1,4 @@
-/** Decides which chunks to repair, when, and on which nodes. Pure. */
+/** Decides which chunks to repair, when, and on which disks. Pure. */
 @NullMarked
 package io.cyxcloud.repair.core;
 

@@ -1,9 +1,9 @@
 package io.cyxcloud.repair.reencode;
 
-import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.SystemBucket;
@@ -39,7 +39,7 @@ final class ReencodePass {
     /**
      * The sources that all passes share. All are thread-safe.
      *
-     * @param heartbeats the latest heartbeat of each node
+     * @param heartbeats the latest heartbeat of each disk
      */
     record Sources(
             ReencodeLimits limits,
@@ -47,13 +47,13 @@ final class ReencodePass {
             StreamReencoder streams,
             Supplier<ClusterMap> map,
             Supplier<BackgroundThrottle> throttle,
-            Map<NodeId, Heartbeat> heartbeats) {}
+            Map<DiskId, Heartbeat> heartbeats) {}
 
     private final Sources sources;
     private final Metadata metadata;
     private long resumeNanos = System.nanoTime();
     private long streamCount;
-    private @Nullable NodeId tightNode;
+    private @Nullable DiskId tightDisk;
 
     ReencodePass(Sources sources) {
         this.sources = sources;
@@ -63,7 +63,7 @@ final class ReencodePass {
     /**
      * Runs the pass until it is done or interrupted.
      *
-     * @throws RuntimeException if the metadata, the log or too many nodes are unavailable
+     * @throws RuntimeException if the metadata, the log or too many disks are unavailable
      */
     Outcome run() throws InterruptedException, InterruptedIOException {
         List<ChunkCount> counts = new ArrayList<>();
@@ -86,8 +86,8 @@ final class ReencodePass {
                         target.scheme().family().label());
             }
         }
-        if (tightNode != null) {
-            LOG.warn("re-encoding is waiting for free space on {}", tightNode);
+        if (tightDisk != null) {
+            LOG.warn("re-encoding is waiting for free space on {}", tightDisk);
         }
         if (outdated.isEmpty()) {
             return Outcome.NOTHING_LEFT;
@@ -139,10 +139,10 @@ final class ReencodePass {
 
         @Override
         public boolean hasSpace(long dataBytes) {
-            Optional<NodeId> tight =
-                    ReencodeSpace.tightNode(
+            Optional<DiskId> tight =
+                    ReencodeSpace.tightDisk(
                             sources.map().get(), sources.heartbeats(), target, dataBytes);
-            tight.ifPresent(node -> tightNode = node);
+            tight.ifPresent(disk -> tightDisk = disk);
             return tight.isEmpty();
         }
 
@@ -151,7 +151,7 @@ final class ReencodePass {
             TimeUnit.NANOSECONDS.sleep(resumeNanos - System.nanoTime());
             BackgroundThrottle throttle = sources.throttle().get();
             double fraction =
-                    throttle.ofNodes().values().stream().reduce(throttle.ofCluster(), Math::min);
+                    throttle.ofRunning().values().stream().reduce(throttle.ofCluster(), Math::min);
             long allottedMs = sources.limits().allottedMs(dataBytes, fraction);
             resumeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(allottedMs);
         }

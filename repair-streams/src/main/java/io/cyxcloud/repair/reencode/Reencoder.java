@@ -1,8 +1,8 @@
 package io.cyxcloud.repair.reencode;
 
-import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 import io.cyxcloud.repair.core.reencode.ReencodeLimits;
@@ -27,7 +27,7 @@ public final class Reencoder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Reencoder.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
-    private final Map<NodeId, Heartbeat> heartbeats = new ConcurrentHashMap<>();
+    private final Map<DiskId, Heartbeat> heartbeats = new ConcurrentHashMap<>();
     private final ReencodePass.Sources sources;
     private ReencodeSchedule schedule;
     private @Nullable Thread worker;
@@ -52,9 +52,9 @@ public final class Reencoder implements AutoCloseable {
         this.schedule = new ReencodeSchedule(limits.afterMs());
     }
 
-    /** Records a node's free space. */
+    /** Records a disk's free space. */
     public void onHeartbeat(Heartbeat heartbeat) {
-        heartbeats.put(heartbeat.node(), heartbeat);
+        heartbeats.put(heartbeat.disk(), heartbeat);
     }
 
     /** Starts or stops a pass if the schedule says so. The leader calls it. Does not block. */

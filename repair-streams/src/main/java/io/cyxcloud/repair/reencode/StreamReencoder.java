@@ -26,7 +26,7 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class StreamReencoder {
     /** Decides whether and how fast a stream is copied. */
     public interface Admission {
-        /** Returns whether the nodes have space for this much data. */
+        /** Returns whether the disks have space for this much data. */
         boolean hasSpace(long dataBytes);
 
         /** Blocks until the budget allows a chunk of this size. */
@@ -57,7 +57,7 @@ public final class StreamReencoder {
      *
      * @return whether it stored the stream again; false if the stream is uncommitted or deleted,
      *     there is no space, or another writer has claimed it
-     * @throws RuntimeException if the nodes, the metadata or the log fail
+     * @throws RuntimeException if the disks, the metadata or the log fail
      */
     public boolean reencode(StreamId stream, StorageClass target, Admission admission)
             throws InterruptedException, InterruptedIOException {

@@ -4,7 +4,7 @@ import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param attempts repair commands sent since a shard last came back
  * @param inFlight the repair command in flight; null if none
  * @param finishedShards shard indexes of that command whose outcome is known
- * @param failedNodes target nodes that did not receive their shard in recent attempts
+ * @param failedDisks target disks that did not receive their shard in recent attempts
  * @param notBeforeMs end of the backoff after a failed attempt, Unix ms
- * @param draining indexes of the shards to copy off draining nodes
+ * @param draining indexes of the shards to copy off draining disks
  */
 public record RepairRow(
         List<Integer> missing,
@@ -33,16 +33,16 @@ public record RepairRow(
         int attempts,
         @Nullable RepairScheduled inFlight,
         List<Integer> finishedShards,
-        List<NodeId> failedNodes,
+        List<DiskId> failedDisks,
         long notBeforeMs,
         List<Integer> draining) {
-    /** Time within which a node's acknowledgement almost always reaches the chunk's row. */
+    /** Time within which a disk's acknowledgement almost always reaches the chunk's row. */
     static final long ACKNOWLEDGED_WITHIN_MS = 2_000;
 
     public RepairRow {
         missing = List.copyOf(missing);
         finishedShards = List.copyOf(finishedShards);
-        failedNodes = List.copyOf(failedNodes);
+        failedDisks = List.copyOf(failedDisks);
         draining = List.copyOf(draining);
     }
 
@@ -72,7 +72,7 @@ public record RepairRow(
      * which a separate event reports afterwards.
      *
      * <p>If fewer shards are available than before, any backoff is shortened to the time that the
-     * last attempt's acknowledgements need to arrive. Until then, the nodes that received those
+     * last attempt's acknowledgements need to arrive. Until then, the disks that received those
      * shards still look free.
      *
      * <p>The attempt count resets if a shard came back, or if another shard was lost while a
@@ -98,7 +98,7 @@ public record RepairRow(
                 resetAttempts ? 0 : attempts,
                 inFlight,
                 finishedShards,
-                failedNodes,
+                failedDisks,
                 newAvailableCount < availableCount
                         ? Math.min(notBeforeMs, nowMs + ACKNOWLEDGED_WITHIN_MS)
                         : notBeforeMs,
@@ -106,7 +106,7 @@ public record RepairRow(
     }
 
     /**
-     * Sets the shards to copy off draining nodes and makes the row due immediately. The attempt
+     * Sets the shards to copy off draining disks and makes the row due immediately. The attempt
      * count resets if a previously draining shard is no longer listed.
      */
     public RepairRow withDraining(
@@ -120,12 +120,12 @@ public record RepairRow(
                 newDraining.containsAll(draining) ? attempts : 0,
                 inFlight,
                 finishedShards,
-                failedNodes,
+                failedDisks,
                 notBeforeMs,
                 newDraining);
     }
 
-    /** Returns the indexes of the shards that are stored on some node and not missing. */
+    /** Returns the indexes of the shards that are stored on some disk and not missing. */
     public BitSet availableShards() {
         BitSet available = new BitSet();
         for (ShardHolder holder : layout.holders()) {
@@ -164,7 +164,7 @@ public record RepairRow(
                 attempts,
                 inFlight,
                 finishedShards,
-                failedNodes,
+                failedDisks,
                 notBeforeMs,
                 draining);
     }
@@ -180,13 +180,13 @@ public record RepairRow(
                 attempts + 1,
                 command,
                 List.of(),
-                failedNodes,
+                failedDisks,
                 notBeforeMs,
                 draining);
     }
 
     /** Records the shards of the in-flight command whose outcome is known. */
-    public RepairRow withFinishedShards(List<Integer> indexes, List<NodeId> newFailedNodes) {
+    public RepairRow withFinishedShards(List<Integer> indexes, List<DiskId> newFailedDisks) {
         return new RepairRow(
                 missing,
                 availableCount,
@@ -196,13 +196,13 @@ public record RepairRow(
                 attempts,
                 inFlight,
                 indexes,
-                newFailedNodes,
+                newFailedDisks,
                 notBeforeMs,
                 draining);
     }
 
     /** Records that the in-flight command has ended. */
-    public RepairRow withEnded(List<NodeId> newFailedNodes, long backoffUntilMs, long nextMs) {
+    public RepairRow withEnded(List<DiskId> newFailedDisks, long backoffUntilMs, long nextMs) {
         return new RepairRow(
                 missing,
                 availableCount,
@@ -212,7 +212,7 @@ public record RepairRow(
                 attempts,
                 null,
                 List.of(),
-                newFailedNodes,
+                newFailedDisks,
                 backoffUntilMs,
                 draining);
     }

@@ -52,7 +52,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     /** Limit per urgency. A decision takes about 20 us. */
     private static final int DECISIONS_PER_TICK_MAX = 500;
 
-    /** One repair replaces the one that ended, but some candidates have to wait for a node. */
+    /** One repair replaces the one that ended, but some candidates have to wait for a disk. */
     private static final int DECISIONS_PER_COMPLETION_MAX = 20;
 
     private final RepairLimits limits;
@@ -224,7 +224,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         }
     }
 
-    /** Ends a wait for a target or for a failed node. Leases and backoffs stay. */
+    /** Ends a wait for a target or for a failed disk. Leases and backoffs stay. */
     private void wake(ChunkId chunk, RepairRow row, long nowMs) {
         if (row.inFlight() == null && row.dueMs() > Math.max(nowMs, row.notBeforeMs())) {
             table.replace(chunk, row, row.withDue(nowMs));

@@ -12,8 +12,8 @@ import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.api.ChunkDirectory;
@@ -102,7 +102,7 @@ class RepairAgentTest {
         RepairScheduled command =
                 RepairScheduled.of(
                         new ChunkId(new StreamId(new UUID(1, 2)), number),
-                        List.of(new ShardTarget(1, new NodeId("n1"))),
+                        List.of(new ShardTarget(1, new DiskId("n1"))),
                         "12 left",
                         1,
                         5,
@@ -166,7 +166,7 @@ class RepairAgentTest {
         }
 
         @Override
-        public Optional<NodeInfo> node(NodeId id) {
+        public Optional<DiskInfo> disk(DiskId id) {
             return Optional.empty();
         }
     }

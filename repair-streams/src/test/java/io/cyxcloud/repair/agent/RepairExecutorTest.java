@@ -15,11 +15,11 @@ import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
@@ -44,14 +44,14 @@ import org.junit.jupiter.api.Test;
 class RepairExecutorTest {
     private static final ShardId SHARD =
             new ShardId(new ChunkId(new StreamId(new UUID(1, 2)), 3), 4);
-    private static final NodeId OLD = new NodeId("n0");
-    private static final NodeInfo NODE =
-            new NodeInfo(
-                    new NodeId("n1"),
-                    new NodeLocation("dc", "r"),
-                    new NodeEndpoint("localhost", 1),
+    private static final DiskId OLD = new DiskId("n0");
+    private static final DiskInfo DISK =
+            new DiskInfo(
+                    new DiskId("n1"),
+                    new DiskLocation("dc", "r"),
+                    new DiskEndpoint("localhost", 1),
                     1,
-                    NodeHealth.HEALTHY);
+                    DiskHealth.HEALTHY);
 
     private final List<RepairEvent> outcomes = new ArrayList<>();
     private final List<ShardEvent> shardEvents = new ArrayList<>();
@@ -60,22 +60,22 @@ class RepairExecutorTest {
     private boolean known = true;
     private boolean metadataAvailable = true;
 
-    private void execute(long leaseEndMs, ShardRebuilder rebuilder, NodeId... targets) {
+    private void execute(long leaseEndMs, ShardRebuilder rebuilder, DiskId... targets) {
         List<ShardTarget> all = new ArrayList<>();
         for (int i = 0; i < targets.length; i++) {
             all.add(new ShardTarget(SHARD.index() + i, targets[i]));
         }
-        new RepairExecutor(new OneNode(), rebuilder, new Recorded(), new NoOpRepairListener())
+        new RepairExecutor(new OneDisk(), rebuilder, new Recorded(), new NoOpRepairListener())
                 .execute(RepairScheduled.of(SHARD.chunk(), all, "12 left", 2, 5, leaseEndMs));
     }
 
     private void execute(ShardRebuilder rebuilder) {
-        execute(Long.MAX_VALUE, rebuilder, NODE.id());
+        execute(Long.MAX_VALUE, rebuilder, DISK.id());
     }
 
     private static ShardRebuilder outcome(Outcome outcome) {
         return (location, targets) -> {
-            assertThat(targets.values()).containsOnly(NODE);
+            assertThat(targets.values()).containsOnly(DISK);
             return targets.keySet().stream().collect(Collectors.toMap(i -> i, _ -> outcome));
         };
     }
@@ -95,10 +95,10 @@ class RepairExecutorTest {
                         ShardRelocated.class,
                         moved -> {
                             assertThat(moved.from()).isEqualTo(OLD);
-                            assertThat(moved.to()).isEqualTo(NODE.id());
+                            assertThat(moved.to()).isEqualTo(DISK.id());
                             assertThat(moved.sources()).containsExactly(2, 3);
                         });
-        // the node publishes its own acknowledgement
+        // the disk publishes its own acknowledgement
         assertThat(shardEvents).isEmpty();
     }
 
@@ -111,7 +111,7 @@ class RepairExecutorTest {
                 .isInstanceOfSatisfying(
                         ShardStored.class,
                         stored -> {
-                            assertThat(stored.node()).isEqualTo(NODE.id());
+                            assertThat(stored.disk()).isEqualTo(DISK.id());
                             assertThat(stored.sizeBytes()).isEqualTo(7);
                         });
     }
@@ -125,8 +125,8 @@ class RepairExecutorTest {
         execute(
                 Long.MAX_VALUE,
                 outcome(new Rebuilt(7, Bytes.EMPTY, List.of(2, 3))),
-                new NodeId("gone"),
-                NODE.id());
+                new DiskId("gone"),
+                DISK.id());
         assertThat(outcomes.subList(0, 3))
                 .extracting(outcome -> ((RepairFailed) outcome).reason())
                 .containsExactly(
@@ -152,12 +152,12 @@ class RepairExecutorTest {
 
     @Test
     void executesCommandWithExpiredLease() {
-        execute(1, outcome(new Rebuilt(7, Bytes.EMPTY, List.of(2, 3))), NODE.id());
+        execute(1, outcome(new Rebuilt(7, Bytes.EMPTY, List.of(2, 3))), DISK.id());
         assertThat(outcomes).hasSize(1).allMatch(ShardRelocated.class::isInstance);
     }
 
     @Test
-    void hashMismatchCancelsInsteadOfFailingTheNode() {
+    void hashMismatchCancelsInsteadOfFailingTheDisk() {
         execute(outcome(new HashMismatch("another hash")));
         assertThat(outcomes)
                 .extracting(outcome -> ((RepairCancelled) outcome).reason())
@@ -167,7 +167,7 @@ class RepairExecutorTest {
     @Test
     void failsWhenChunkLookupFails() {
         metadataAvailable = false;
-        execute(Long.MAX_VALUE, never(), NODE.id(), OLD);
+        execute(Long.MAX_VALUE, never(), DISK.id(), OLD);
         assertThat(outcomes)
                 .extracting(outcome -> ((RepairFailed) outcome).reason())
                 .containsExactly("metadata is unavailable", "metadata is unavailable");
@@ -187,7 +187,7 @@ class RepairExecutorTest {
         }
     }
 
-    private final class OneNode implements ChunkDirectory {
+    private final class OneDisk implements ChunkDirectory {
         @Override
         public ChunkTarget choose(ChunkId chunk, StorageClass storageClass) {
             throw new IllegalStateException("unexpected write");
@@ -213,8 +213,8 @@ class RepairExecutorTest {
         }
 
         @Override
-        public Optional<NodeInfo> node(NodeId id) {
-            return Optional.of(NODE).filter(node -> node.id().equals(id));
+        public Optional<DiskInfo> disk(DiskId id) {
+            return Optional.of(DISK).filter(disk -> disk.id().equals(id));
         }
     }
 }

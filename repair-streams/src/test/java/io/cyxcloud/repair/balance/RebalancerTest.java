@@ -9,14 +9,14 @@ import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the rebalancer against simulated nodes with COMPACT chunks, which execute or ignore its
+ * Runs the rebalancer against simulated disks with COMPACT chunks, which execute or ignore its
  * moves.
  */
 class RebalancerTest {
@@ -49,8 +49,8 @@ class RebalancerTest {
     private static final long CAPACITY_BYTES = 1L << 30;
     private static final BalanceLimits LIMITS = BalanceLimits.of(0.05, 20L << 30, 200L << 30);
 
-    private final Map<NodeId, NodeInfo> nodes = new TreeMap<>();
-    private final Map<ChunkId, Map<Integer, NodeId>> chunks = new HashMap<>();
+    private final Map<DiskId, DiskInfo> disks = new TreeMap<>();
+    private final Map<ChunkId, Map<Integer, DiskId>> chunks = new HashMap<>();
     private final Set<ChunkId> degraded = new HashSet<>();
     private final List<ShardMoveRequested> ordered = new ArrayList<>();
     private BackgroundThrottle throttle = BackgroundThrottle.FULL;
@@ -70,12 +70,12 @@ class RebalancerTest {
 
         @Override
         public HeldShardsResponse held(
-                int partition, NodeId node, @Nullable ChunkId from, int chunksMax) {
+                int partition, DiskId disk, @Nullable ChunkId from, int chunksMax) {
             List<ChunkId> there =
                     chunks.keySet().stream()
                             .filter(chunk -> number(chunk) % PARTITIONS == partition)
                             .filter(chunk -> from == null || number(chunk) >= number(from))
-                            .filter(chunk -> places(chunk).containsValue(node))
+                            .filter(chunk -> places(chunk).containsValue(disk))
                             .sorted((a, b) -> number(a) - number(b))
                             .toList();
             List<HeldShard> shards =
@@ -99,7 +99,7 @@ class RebalancerTest {
         }
     }
 
-    private ChunkLocation location(ChunkId chunk, Map<Integer, NodeId> places) {
+    private ChunkLocation location(ChunkId chunk, Map<Integer, DiskId> places) {
         return new ChunkLocation(
                 chunk,
                 RULES.name(),
@@ -119,19 +119,19 @@ class RebalancerTest {
     }
 
     private ClusterMap map() {
-        return new ClusterMap(epoch, List.copyOf(nodes.values()), paused);
+        return new ClusterMap(epoch, List.copyOf(disks.values()), paused);
     }
 
     private void add(int datacenter, int number) {
-        NodeId id = new NodeId("dc%d-n%d".formatted(datacenter, number));
-        nodes.put(
+        DiskId id = new DiskId("dc%d-n%d".formatted(datacenter, number));
+        disks.put(
                 id,
-                new NodeInfo(
+                new DiskInfo(
                         id,
-                        new NodeLocation("dc" + datacenter, "r" + number),
-                        new NodeEndpoint("localhost", 1),
+                        new DiskLocation("dc" + datacenter, "r" + number),
+                        new DiskEndpoint("localhost", 1),
                         CAPACITY_BYTES,
-                        NodeHealth.HEALTHY));
+                        DiskHealth.HEALTHY));
         epoch++;
     }
 
@@ -139,20 +139,20 @@ class RebalancerTest {
         Placement placement = Placement.over(map());
         for (int i = 0; i < count; i++) {
             ChunkId chunk = new ChunkId(new StreamId(new UUID(1, chunks.size() + 1)), 0);
-            Map<Integer, NodeId> places = new TreeMap<>();
+            Map<Integer, DiskId> places = new TreeMap<>();
             Chosen chosen = (Chosen) placement.choose(chunk, RULES);
-            chosen.nodes().forEach(node -> places.put(places.size(), node.id()));
+            chosen.disks().forEach(disk -> places.put(places.size(), disk.id()));
             chunks.put(chunk, places);
         }
     }
 
-    private Map<NodeId, Long> used() {
-        Map<NodeId, Long> used = new HashMap<>();
-        nodes.keySet().forEach(node -> used.put(node, 0L));
+    private Map<DiskId, Long> used() {
+        Map<DiskId, Long> used = new HashMap<>();
+        disks.keySet().forEach(disk -> used.put(disk, 0L));
         chunks.values()
                 .forEach(places ->
                         places.values()
-                                .forEach(node -> used.merge(node, (long) SHARD_BYTES, Long::sum)));
+                                .forEach(disk -> used.merge(disk, (long) SHARD_BYTES, Long::sum)));
         return used;
     }
 
@@ -160,12 +160,12 @@ class RebalancerTest {
         return ClusterBalance.of(map(), used()).skew();
     }
 
-    private void heartbeat(NodeId node, long usedBytes) {
+    private void heartbeat(DiskId disk, long usedBytes) {
         rebalancer.onHeartbeat(
                 new Heartbeat(
-                        node,
-                        new NodeLocation("dc", "r"),
-                        new NodeEndpoint("localhost", 1),
+                        disk,
+                        new DiskLocation("dc", "r"),
+                        new DiskEndpoint("localhost", 1),
                         CAPACITY_BYTES,
                         usedBytes,
                         0,
@@ -193,31 +193,31 @@ class RebalancerTest {
         rebalancer.step(nowMs);
     }
 
-    private Map<Integer, NodeId> places(ChunkId chunk) {
+    private Map<Integer, DiskId> places(ChunkId chunk) {
         return requireNonNull(chunks.get(chunk));
     }
 
-    /** Puts shard 1 of the chunk on the node that holds shard 0. */
-    private void shareANode(ChunkId chunk) {
+    /** Puts shard 1 of the chunk on the disk that holds shard 0. */
+    private void shareADisk(ChunkId chunk) {
         places(chunk).put(1, requireNonNull(places(chunk).get(0)));
     }
 
     /** Applies the moves and checks the placement rules. */
     private void applyMoves(List<ShardMoveRequested> orders) {
         for (ShardMoveRequested order : orders) {
-            Map<Integer, NodeId> places = places(order.chunk());
+            Map<Integer, DiskId> places = places(order.chunk());
             assertThat(places).containsEntry(order.shard().index(), order.from());
             assertThat(places).doesNotContainValue(order.to());
             places.put(order.shard().index(), order.to());
             Map<String, Integer> perDatacenter = new HashMap<>();
             places.values()
-                    .forEach(node ->
-                            perDatacenter.merge(node.value().substring(0, 3), 1, Integer::sum));
+                    .forEach(disk ->
+                            perDatacenter.merge(disk.value().substring(0, 3), 1, Integer::sum));
             assertThat(perDatacenter.values()).allMatch(count -> count <= 2);
         }
     }
 
-    private void nineNodes() {
+    private void nineDisks() {
         for (int datacenter = 1; datacenter <= 3; datacenter++) {
             for (int number = 1; number <= 3; number++) {
                 add(datacenter, number);
@@ -226,8 +226,8 @@ class RebalancerTest {
     }
 
     @Test
-    void fillsNewNodesAtTheRateLimitThenStops() {
-        nineNodes();
+    void fillsNewDisksAtTheRateLimitThenStops() {
+        nineDisks();
         write(600);
         assertThat(skew()).isLessThan(LIMITS.skewBegin());
         add(1, 4);
@@ -245,7 +245,7 @@ class RebalancerTest {
             done = ordered.size();
             seconds++;
             assertThat((long) done * SHARD_BYTES)
-                    .as("rate limit of the three new nodes")
+                    .as("rate limit of the three new disks")
                     .isLessThanOrEqualTo(
                             3 * LIMITS.bytesPerHour() / 3_600 * seconds
                                     + 3 * LIMITS.bytesPerHour() / 1_800
@@ -260,7 +260,7 @@ class RebalancerTest {
 
     @Test
     void balancesAsFarAsPlacementRulesAllowThenIdles() {
-        nineNodes();
+        nineDisks();
         write(300);
         add(2, 4);
         int done = 0;
@@ -269,10 +269,10 @@ class RebalancerTest {
             applyMoves(List.copyOf(ordered.subList(done, ordered.size())));
             done = ordered.size();
         }
-        Map<NodeId, Long> used = used();
+        Map<DiskId, Long> used = used();
         assertThat(
-                        requireNonNull(used.get(new NodeId("dc2-n1")))
-                                - requireNonNull(used.get(new NodeId("dc2-n4"))))
+                        requireNonNull(used.get(new DiskId("dc2-n1")))
+                                - requireNonNull(used.get(new DiskId("dc2-n4"))))
                 .as("as full as the others of its datacenter")
                 .isLessThanOrEqualTo((long) (LIMITS.skewEnd() * CAPACITY_BYTES) + SHARD_BYTES);
         located = 0;
@@ -281,8 +281,8 @@ class RebalancerTest {
     }
 
     @Test
-    void ordersNothingWhilePausedOrBeforeAllNodesReport() {
-        nineNodes();
+    void ordersNothingWhilePausedOrBeforeAllDisksReport() {
+        nineDisks();
         write(300);
         add(2, 4);
         paused = true;
@@ -293,7 +293,7 @@ class RebalancerTest {
         epoch++;
         rebalancer.reset();
         nowMs += 1_000;
-        heartbeat(new NodeId("dc1-n1"), 1);
+        heartbeat(new DiskId("dc1-n1"), 1);
         rebalancer.step(nowMs);
         assertThat(ordered).isEmpty();
         advanceOneSecond();
@@ -302,7 +302,7 @@ class RebalancerTest {
 
     @Test
     void newLeaderAdoptsInFlightMovesWithoutRepeatingThem() {
-        nineNodes();
+        nineDisks();
         write(600);
         add(1, 4);
         advanceOneSecond();
@@ -334,12 +334,12 @@ class RebalancerTest {
 
     @Test
     void incrementalScanFindsRuleViolationsInBalancedCluster() {
-        nineNodes();
+        nineDisks();
         write(600);
         advanceOneSecond();
         assertThat(ordered).isEmpty();
         assertThat(located).as("of %d chunks", chunks.size()).isBetween(1, 200);
-        shareANode(new ChunkId(new StreamId(new UUID(1, 77)), 0));
+        shareADisk(new ChunkId(new StreamId(new UUID(1, 77)), 0));
         for (int i = 0; i < 40 && ordered.isEmpty(); i++) {
             advanceOneSecond();
         }
@@ -353,9 +353,9 @@ class RebalancerTest {
 
     @Test
     void scansSmallClusterOncePerMinute() {
-        nineNodes();
+        nineDisks();
         write(20);
-        for (int i = 0; i < nodes.size(); i++) {
+        for (int i = 0; i < disks.size(); i++) {
             advanceOneSecond();
         }
         int located = this.located;
@@ -363,7 +363,7 @@ class RebalancerTest {
             advanceOneSecond();
         }
         assertThat(this.located).isEqualTo(located).isPositive();
-        shareANode(new ChunkId(new StreamId(new UUID(1, 7)), 0));
+        shareADisk(new ChunkId(new StreamId(new UUID(1, 7)), 0));
         for (int i = 0; i < 20; i++) {
             advanceOneSecond();
         }
@@ -372,17 +372,17 @@ class RebalancerTest {
 
     @Test
     void rescansRecentlyRepairedChunksSoon() {
-        nineNodes();
+        nineDisks();
         write(20);
         ChunkId chunk = new ChunkId(new StreamId(new UUID(1, 7)), 0);
-        shareANode(chunk);
+        shareADisk(chunk);
         degraded.add(chunk);
-        for (int i = 0; i < 2 * nodes.size(); i++) {
+        for (int i = 0; i < 2 * disks.size(); i++) {
             advanceOneSecond();
         }
         assertThat(ordered).isEmpty();
         degraded.clear();
-        for (int i = 0; i < nodes.size(); i++) {
+        for (int i = 0; i < disks.size(); i++) {
             advanceOneSecond();
         }
         assertThat(ordered).isNotEmpty();
@@ -390,9 +390,9 @@ class RebalancerTest {
 
     @Test
     void stalledMoveIsNotRepeatedAndIsEventuallyReverted() {
-        nineNodes();
+        nineDisks();
         write(600);
-        shareANode(new ChunkId(new StreamId(new UUID(1, 77)), 0));
+        shareADisk(new ChunkId(new StreamId(new UUID(1, 77)), 0));
         for (int i = 0; i < 600 && ordered.size() < 2; i++) {
             advanceOneSecond();
         }

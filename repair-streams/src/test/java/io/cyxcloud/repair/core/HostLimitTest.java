@@ -11,11 +11,11 @@ import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
@@ -35,30 +35,30 @@ class HostLimitTest {
     private static final ChunkId CHUNK = new ChunkId(new StreamId(new UUID(1, 2)), 0);
     private static final RedundancyScheme SCHEME = RedundancyScheme.reedSolomon(2, 2);
 
-    /** The letter of a node's name is its host. */
+    /** The letter of a disk's name is its host. */
     private static ClusterMap map(String failed) {
         return new ClusterMap(
                 1,
                 Stream.of("a1", "a2", "b1", "c1", "d1", "d2")
                         .map(id ->
-                                new NodeInfo(
-                                        new NodeId(id),
-                                        new NodeLocation("dc", "r", id.substring(0, 1), ""),
-                                        new NodeEndpoint("h", 1),
+                                new DiskInfo(
+                                        new DiskId(id),
+                                        new DiskLocation("dc", "r", id.substring(0, 1), ""),
+                                        new DiskEndpoint("h", 1),
                                         1L << 40,
                                         failed.contains(id)
-                                                ? NodeHealth.FAILED
-                                                : NodeHealth.HEALTHY))
+                                                ? DiskHealth.FAILED
+                                                : DiskHealth.HEALTHY))
                         .toList());
     }
 
     private static List<ShardTarget> targets(String failed) {
-        List<String> nodes = List.of("a1", "b1", "c1", "d1");
+        List<String> disks = List.of("a1", "b1", "c1", "d1");
         List<ShardHolder> holders =
                 IntStream.range(0, 4)
                         .mapToObj(i ->
                                 new ShardHolder(
-                                        i, new NodeId(nodes.get(i)), true, ShardState.STORED))
+                                        i, new DiskId(disks.get(i)), true, ShardState.STORED))
                         .toList();
         return RepairTargets.ofMissing(
                         CHUNK,
@@ -70,16 +70,16 @@ class HostLimitTest {
 
     @Test
     void aShardIsRebuiltOnlyOnAHostBelowItsLimit() {
-        assertThat(targets("d1")).containsExactly(new ShardTarget(3, new NodeId("d2")));
+        assertThat(targets("d1")).containsExactly(new ShardTarget(3, new DiskId("d2")));
         assertThat(targets("d1 d2")).isEmpty();
     }
 
     @Test
     void aShardLeavesACrowdedHost() {
-        List<String> nodes = List.of("a1", "a2", "b1", "d1");
+        List<String> disks = List.of("a1", "a2", "b1", "d1");
         List<ShardLocation> shards =
                 IntStream.range(0, 4)
-                        .mapToObj(i -> new ShardLocation(i, new NodeId(nodes.get(i)), true))
+                        .mapToObj(i -> new ShardLocation(i, new DiskId(disks.get(i)), true))
                         .toList();
         ClusterMap map = map("");
         RebalanceDecision decision =
@@ -95,8 +95,8 @@ class HostLimitTest {
                         RepairCluster.over(map),
                         ClusterBalance.of(
                                 map,
-                                map.nodes().stream()
-                                        .collect(Collectors.toMap(NodeInfo::id, _ -> 0L))),
+                                map.disks().stream()
+                                        .collect(Collectors.toMap(DiskInfo::id, _ -> 0L))),
                         new MoveRateLimiter(1L << 40, 1L << 40),
                         BalanceLimits.DEFAULT,
                         false);
@@ -104,8 +104,8 @@ class HostLimitTest {
                 .isEqualTo(
                         new RebalanceDecision.Move(
                                 0,
-                                new NodeId("a1"),
-                                new NodeId("c1"),
+                                new DiskId("a1"),
+                                new DiskId("c1"),
                                 RebalanceDecision.Reason.CROWDED_DOMAIN));
     }
 }

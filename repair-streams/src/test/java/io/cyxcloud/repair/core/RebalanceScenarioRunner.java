@@ -10,11 +10,11 @@ import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.repair.core.RepairScenario.Step;
@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a scenario about one chunk and node utilization. {@code expect} calls the real decider, and
+ * Runs a scenario about one chunk and disk utilization. {@code expect} calls the real decider, and
  * every move is also checked against the placement rules.
  */
 final class RebalanceScenarioRunner {
@@ -47,8 +47,8 @@ final class RebalanceScenarioRunner {
     private static final BalanceLimits LIMITS =
             BalanceLimits.of(0.05, BYTES_PER_HOUR, BYTES_PER_HOUR);
 
-    private final Map<NodeId, NodeInfo> nodes = new TreeMap<>();
-    private final Map<NodeId, Long> used = new HashMap<>();
+    private final Map<DiskId, DiskInfo> disks = new TreeMap<>();
+    private final Map<DiskId, Long> used = new HashMap<>();
     private final List<ShardLocation> shards = new ArrayList<>();
     private final List<Integer> missing = new ArrayList<>();
     private final List<Integer> moving = new ArrayList<>();
@@ -84,21 +84,21 @@ final class RebalanceScenarioRunner {
             case "region" -> rules = rules.within(step.words());
             case "shards" -> place(step.words());
             case "add" -> step.words().forEach(this::add);
-            case "fill" -> // percent of the node's capacity
+            case "fill" -> // percent of the disk's capacity
                     matching(step.word(0)).forEach(id -> fill(id, percent(step.word(1))));
-            case "capacity" -> capacity(new NodeId(step.word(0)), Long.parseLong(step.word(1)));
+            case "capacity" -> capacity(new DiskId(step.word(0)), Long.parseLong(step.word(1)));
             case "size" -> shardBytes = (int) (CAPACITY_BYTES / 100 * percent(step.word(0)));
-            case "drain" -> setHealth(step.words(), NodeHealth.DRAINING);
-            case "degrade" -> setHealth(step.words(), NodeHealth.DEGRADED);
-            case "fail" -> setHealth(step.words(), NodeHealth.FAILED);
+            case "drain" -> setHealth(step.words(), DiskHealth.DRAINING);
+            case "degrade" -> setHealth(step.words(), DiskHealth.DEGRADED);
+            case "fail" -> setHealth(step.words(), DiskHealth.FAILED);
             case "lose" -> missing.add(Integer.parseInt(step.word(0)));
             case "leave" -> moving.add(Integer.parseInt(step.word(0)));
             case "await" -> hold(step, false);
             case "store" -> hold(step, true);
             case "pause" -> paused = true;
             case "resume" -> paused = false;
-            case "spend" -> // uses up 72 seconds of the node's rate limit
-                    spend(node(new NodeId(step.word(0))));
+            case "spend" -> // uses up 72 seconds of the disk's rate limit
+                    spend(disk(new DiskId(step.word(0))));
             case "link" -> // the same for the link between two datacenters
                     rateLimiter.consume(
                             outside(step.word(0)), outside(step.word(1)), BYTES_PER_HOUR / 50);
@@ -115,18 +115,18 @@ final class RebalanceScenarioRunner {
         }
     }
 
-    private void spend(NodeInfo node) {
-        rateLimiter.consume(node, outside(node.location().datacenter()), BYTES_PER_HOUR / 50);
+    private void spend(DiskInfo disk) {
+        rateLimiter.consume(disk, outside(disk.location().datacenter()), BYTES_PER_HOUR / 50);
     }
 
-    /** Returns a node in the datacenter that is not in the cluster map. */
-    private static NodeInfo outside(String datacenter) {
-        return new NodeInfo(
-                new NodeId("outside-" + datacenter),
-                new NodeLocation(datacenter, "r"),
-                new NodeEndpoint("localhost", 1),
+    /** Returns a disk in the datacenter that is not in the cluster map. */
+    private static DiskInfo outside(String datacenter) {
+        return new DiskInfo(
+                new DiskId("outside-" + datacenter),
+                new DiskLocation(datacenter, "r"),
+                new DiskEndpoint("localhost", 1),
                 CAPACITY_BYTES,
-                NodeHealth.HEALTHY);
+                DiskHealth.HEALTHY);
     }
 
     private static long percent(String word) {
@@ -141,49 +141,49 @@ final class RebalanceScenarioRunner {
             Arrays.fill(counts, both[1]);
         }
         for (int datacenter = 1; datacenter <= counts.length; datacenter++) {
-            for (int node = 1; node <= Integer.parseInt(counts[datacenter - 1]); node++) {
-                add(datacenter + "-" + node);
+            for (int disk = 1; disk <= Integer.parseInt(counts[datacenter - 1]); disk++) {
+                add(datacenter + "-" + disk);
             }
         }
     }
 
     private void add(String name) {
         String[] parts = name.split("-", 2);
-        NodeId id = new NodeId(name);
-        nodes.put(
+        DiskId id = new DiskId(name);
+        disks.put(
                 id,
-                new NodeInfo(
+                new DiskInfo(
                         id,
-                        new NodeLocation("dc" + parts[0], "r" + Integer.parseInt(parts[1]) % 2),
-                        new NodeEndpoint("localhost", 1),
+                        new DiskLocation("dc" + parts[0], "r" + Integer.parseInt(parts[1]) % 2),
+                        new DiskEndpoint("localhost", 1),
                         CAPACITY_BYTES,
-                        NodeHealth.HEALTHY));
+                        DiskHealth.HEALTHY));
         fill(id, 50);
     }
 
-    private void fill(NodeId id, long percent) {
-        used.put(id, node(id).capacityBytes() / 100 * percent);
+    private void fill(DiskId id, long percent) {
+        used.put(id, disk(id).capacityBytes() / 100 * percent);
     }
 
-    private void capacity(NodeId id, long times) {
-        NodeInfo old = node(id);
-        nodes.put(
+    private void capacity(DiskId id, long times) {
+        DiskInfo old = disk(id);
+        disks.put(
                 id,
-                new NodeInfo(
+                new DiskInfo(
                         id, old.location(), old.endpoint(), CAPACITY_BYTES * times, old.health()));
         fill(id, 50);
     }
 
-    private void setHealth(List<String> names, NodeHealth health) {
+    private void setHealth(List<String> names, DiskHealth health) {
         for (String name : names) {
-            NodeInfo old = node(new NodeId(name));
+            DiskInfo old = disk(new DiskId(name));
             AdminState order =
-                    health == NodeHealth.DRAINING
+                    health == DiskHealth.DRAINING
                             ? new AdminState(AdminStateKind.DRAIN, 1, 1, 0)
                             : null;
-            nodes.put(
+            disks.put(
                     old.id(),
-                    new NodeInfo(
+                    new DiskInfo(
                             old.id(),
                             old.location(),
                             old.endpoint(),
@@ -193,15 +193,15 @@ final class RebalanceScenarioRunner {
         }
     }
 
-    private NodeInfo node(NodeId id) {
-        return requireNonNull(nodes.get(id), id.value());
+    private DiskInfo disk(DiskId id) {
+        return requireNonNull(disks.get(id), id.value());
     }
 
-    private List<NodeId> matching(String name) {
-        return nodes.keySet().stream().filter(id -> isNamed(id, name)).toList();
+    private List<DiskId> matching(String name) {
+        return disks.keySet().stream().filter(id -> isNamed(id, name)).toList();
     }
 
-    private static boolean isNamed(NodeId id, String pattern) {
+    private static boolean isNamed(DiskId id, String pattern) {
         return Stream.of(pattern.split("\\|", -1))
                 .anyMatch(one ->
                         one.equals("*")
@@ -214,7 +214,7 @@ final class RebalanceScenarioRunner {
     private void place(List<String> names) {
         assertThat(names).hasSize(rules.scheme().totalShards());
         for (int index = 0; index < names.size(); index++) {
-            shards.add(new ShardLocation(index, new NodeId(names.get(index)), true));
+            shards.add(new ShardLocation(index, new DiskId(names.get(index)), true));
         }
     }
 
@@ -230,7 +230,7 @@ final class RebalanceScenarioRunner {
         int limit = cluster().limits(rules).datacenter();
         for (int number = 1; roundRobin.size() < rules.scheme().totalShards(); number++) {
             assertThat(number).as("capacity for all shards").isLessThan(100);
-            for (NodeId id : nodes.keySet()) {
+            for (DiskId id : disks.keySet()) {
                 String[] parts = id.value().split("-", 2);
                 if (Integer.parseInt(parts[1]) == number
                         && roundRobin.size() < rules.scheme().totalShards()
@@ -246,17 +246,17 @@ final class RebalanceScenarioRunner {
     private void hold(Step step, boolean acknowledged) {
         placed();
         int index = Integer.parseInt(step.word(0));
-        shards.add(new ShardLocation(index, new NodeId(step.word(2)), acknowledged));
+        shards.add(new ShardLocation(index, new DiskId(step.word(2)), acknowledged));
     }
 
     private RepairCluster cluster() {
-        return RepairCluster.over(new ClusterMap(epoch, List.copyOf(nodes.values()), paused));
+        return RepairCluster.over(new ClusterMap(epoch, List.copyOf(disks.values()), paused));
     }
 
     private void expect(Step step) {
         placed();
         ClusterBalance balance =
-                ClusterBalance.of(new ClusterMap(epoch, List.copyOf(nodes.values())), used);
+                ClusterBalance.of(new ClusterMap(epoch, List.copyOf(disks.values())), used);
         skewed = LIMITS.isSkewed(skewed, balance.skew());
         ChunkLocation chunk =
                 new ChunkLocation(
@@ -276,9 +276,9 @@ final class RebalanceScenarioRunner {
                     assertThat("stay " + why).isEqualTo(String.join(" ", step.words()));
             case Move move -> {
                 assertThat("move").as("%s", move).isEqualTo(step.word(0));
-                String[] shardAndNode = step.word(1).split("@", 2);
-                assertThat(shardAndNode[0]).as("%s", move).isIn("*", String.valueOf(move.index()));
-                assertThat(isNamed(move.from(), shardAndNode[1])).as("%s", move).isTrue();
+                String[] shardAndDisk = step.word(1).split("@", 2);
+                assertThat(shardAndDisk[0]).as("%s", move).isIn("*", String.valueOf(move.index()));
+                assertThat(isNamed(move.from(), shardAndDisk[1])).as("%s", move).isTrue();
                 assertThat(isNamed(move.to(), step.word(3))).as("%s", move).isTrue();
                 assertThat(move.reason().name()).isEqualTo(step.word(4));
                 assertPlacementRules(move);
@@ -289,15 +289,15 @@ final class RebalanceScenarioRunner {
 
     private void assertPlacementRules(Move move) {
         assertThat(shards).contains(new ShardLocation(move.index(), move.from(), true));
-        assertThat(node(move.to()).health().acceptsShards()).isTrue();
+        assertThat(disk(move.to()).health().acceptsShards()).isTrue();
         List<ShardLocation> held = shards.stream().filter(ShardLocation::acknowledged).toList();
-        assertThat(held).noneMatch(shard -> shard.node().equals(move.to()));
-        String datacenter = node(move.to()).location().datacenter();
+        assertThat(held).noneMatch(shard -> shard.disk().equals(move.to()));
+        String datacenter = disk(move.to()).location().datacenter();
         assertThat(rules.allows(datacenter)).as("%s", move).isTrue();
         assertThat(held)
                 .as("others in the datacenter of %s", move)
                 .filteredOn(shard -> shard.index() != move.index())
-                .filteredOn(shard -> node(shard.node()).location().datacenter().equals(datacenter))
+                .filteredOn(shard -> disk(shard.disk()).location().datacenter().equals(datacenter))
                 .hasSizeLessThan(cluster().limits(rules).datacenter());
     }
 

@@ -14,14 +14,14 @@ import java.util.List;
  *
  * <pre>
  * scenario a name
- * cluster  4x4            datacenters x nodes, or nodes of each datacenter: 4,4,3,3
+ * cluster  4x4            datacenters x disks, or disks of each datacenter: 4,4,3,3
  * class    STANDARD       optional, as is the next
- * shards   1-1 2-1 ...    the node of each shard; node d-n is number n in datacenter d; a+b on both
+ * shards   1-1 2-1 ...    the disk of each shard; disk d-n is number n in datacenter d; a+b on both
  * fail     1-1            and other verbs, see {@link RepairScenarioRunner}
  * expect   wait GRACE 15m
  * </pre>
  *
- * Odd nodes of a datacenter are in its first rack, even ones in its second. Without {@code shards}
+ * Odd disks of a datacenter are in its first rack, even ones in its second. Without {@code shards}
  * they go around the datacenters: 1-1 2-1 3-1 4-1 1-2 and so on, as the class allows. What follows
  * a {@code #} is a comment.
  */

@@ -20,18 +20,18 @@ import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.chunk.core.ChunkFold;
 import io.cyxcloud.placement.chunk.core.ChunkTransition;
-import io.cyxcloud.placement.chunk.core.UnavailableNodes;
+import io.cyxcloud.placement.chunk.core.UnavailableDisks;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.ChunkShape;
 import io.cyxcloud.repair.core.RepairDecision.Idle;
@@ -53,7 +53,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a repair scenario on production code. Node and shard changes become chunk events, the fold
+ * Runs a repair scenario on production code. Disk and shard changes become chunk events, the fold
  * turns them into a row, and {@code expect} calls the decider. Every command is also checked
  * against the placement rules.
  */
@@ -71,7 +71,7 @@ final class RepairScenarioRunner {
     private BackgroundThrottle throttle = BackgroundThrottle.FULL;
     private final RepairLoad load = new RepairLoad(BUDGET, () -> throttle);
     private final TaskRepairLoad share = new TaskRepairLoad(load);
-    private final Map<NodeId, NodeInfo> nodes = new TreeMap<>();
+    private final Map<DiskId, DiskInfo> disks = new TreeMap<>();
     private StorageClass rules = StorageClass.STANDARD;
     private ChunkRow chunk = ChunkRow.EMPTY;
     private @Nullable RepairRow row;
@@ -99,13 +99,13 @@ final class RepairScenarioRunner {
             case "class" -> rules = named(step.word(0));
             case "region" -> rules = rules.within(step.words()); // region dc1 dc2
             case "shards" -> place(step.words());
-            case "fail" -> setHealth(step.words(), NodeHealth.FAILED);
-            case "return" -> setHealth(step.words(), NodeHealth.HEALTHY);
-            case "suspect" -> setHealth(step.words(), NodeHealth.SUSPECTED);
-            case "degrade" -> setHealth(step.words(), NodeHealth.DEGRADED);
-            case "drain" -> setHealth(step.words(), NodeHealth.DRAINING);
+            case "fail" -> setHealth(step.words(), DiskHealth.FAILED);
+            case "return" -> setHealth(step.words(), DiskHealth.HEALTHY);
+            case "suspect" -> setHealth(step.words(), DiskHealth.SUSPECTED);
+            case "degrade" -> setHealth(step.words(), DiskHealth.DEGRADED);
+            case "drain" -> setHealth(step.words(), DiskHealth.DRAINING);
             case "replace" -> replace(step); // replace 1-1 by 1-5
-            case "offline" -> setHealth(step.words(), NodeHealth.OFFLINE);
+            case "offline" -> setHealth(step.words(), DiskHealth.OFFLINE);
             case "add" -> step.words().forEach(this::add);
             case "lose" -> hold(step, ShardState.GONE); // lose 3 on 1-1: missing or corrupt there
             case "store" -> hold(step, ShardState.STORED);
@@ -115,11 +115,11 @@ final class RepairScenarioRunner {
             case "at" -> nowMs = START_MS + RepairScenario.timeMs(step.word(0));
             case "done" -> done(step);
             case "failed" -> step.words().forEach(index -> outcome(index, "failed"));
-            case "maintain" -> setHealth(step.words(), NodeHealth.MAINTENANCE);
+            case "maintain" -> setHealth(step.words(), DiskHealth.MAINTENANCE);
             case "cancelled" -> step.words().forEach(index -> outcome(index, "cancelled"));
             case "release" -> row = RepairFold.apply(row, new ChunkReleased(CHUNK), nowMs, nowMs);
             case "busy" -> busy(step); // busy 16, or busy 4 on 3-4: other chunks' repairs
-            case "link" -> link(step); // link 120 to 3-4: MiB in flight to that node's datacenter
+            case "link" -> link(step); // link 120 to 3-4: MiB in flight to that disk's datacenter
             case "pace" -> // pace 25, or pace 25 on 3-4: percent of the budget
                     throttle = parseThrottle(Integer.parseInt(step.word(0)) / 100.0, step.words());
             case "waiting" -> // another task's chunk is waiting for budget
@@ -137,8 +137,8 @@ final class RepairScenarioRunner {
             Arrays.fill(counts, both[1]);
         }
         for (int datacenter = 1; datacenter <= counts.length; datacenter++) {
-            for (int node = 1; node <= Integer.parseInt(counts[datacenter - 1]); node++) {
-                add(datacenter + "-" + node);
+            for (int disk = 1; disk <= Integer.parseInt(counts[datacenter - 1]); disk++) {
+                add(datacenter + "-" + disk);
             }
         }
     }
@@ -146,32 +146,32 @@ final class RepairScenarioRunner {
     private void add(String name) {
         String[] parts = name.split("-", 2);
         String rack = Integer.parseInt(parts[1]) % 2 == 1 ? "r1" : "r2";
-        NodeId id = new NodeId(name);
-        nodes.put(
+        DiskId id = new DiskId(name);
+        disks.put(
                 id,
-                new NodeInfo(
+                new DiskInfo(
                         id,
-                        new NodeLocation("dc" + parts[0], rack),
-                        new NodeEndpoint("localhost", 1),
+                        new DiskLocation("dc" + parts[0], rack),
+                        new DiskEndpoint("localhost", 1),
                         1L << 40,
-                        NodeHealth.HEALTHY));
+                        DiskHealth.HEALTHY));
         epoch++;
     }
 
-    private void setHealth(List<String> names, NodeHealth health) {
+    private void setHealth(List<String> names, DiskHealth health) {
         ChunkRow before = placed();
         for (String name : names) {
-            for (NodeId id : matching(name)) {
-                NodeInfo node = requireNonNull(nodes.get(id));
-                nodes.put(
+            for (DiskId id : matching(name)) {
+                DiskInfo disk = requireNonNull(disks.get(id));
+                disks.put(
                         id,
-                        new NodeInfo(
+                        new DiskInfo(
                                 id,
-                                node.location(),
-                                node.endpoint(),
-                                node.capacityBytes(),
+                                disk.location(),
+                                disk.endpoint(),
+                                disk.capacityBytes(),
                                 health,
-                                order(node, health)));
+                                order(disk, health)));
             }
         }
         epoch++;
@@ -180,41 +180,41 @@ final class RepairScenarioRunner {
 
     private void replace(Step step) {
         ChunkRow before = placed();
-        NodeId id = new NodeId(step.word(0));
-        NodeInfo node = requireNonNull(nodes.get(id));
-        NodeId successor = new NodeId(step.word(2));
-        nodes.put(
+        DiskId id = new DiskId(step.word(0));
+        DiskInfo disk = requireNonNull(disks.get(id));
+        DiskId successor = new DiskId(step.word(2));
+        disks.put(
                 id,
-                new NodeInfo(
+                new DiskInfo(
                         id,
-                        node.location(),
-                        node.endpoint(),
-                        node.capacityBytes(),
-                        node.health() == NodeHealth.FAILED
-                                ? NodeHealth.FAILED
-                                : NodeHealth.DRAINING,
+                        disk.location(),
+                        disk.endpoint(),
+                        disk.capacityBytes(),
+                        disk.health() == DiskHealth.FAILED
+                                ? DiskHealth.FAILED
+                                : DiskHealth.DRAINING,
                         new AdminState(AdminStateKind.DRAIN, 1, START_MS, 0, successor)));
         epoch++;
         emitChunkEvents(before, before);
     }
 
-    /** Returns the admin state for a health. A draining node that fails keeps draining. */
-    private static @Nullable AdminState order(NodeInfo node, NodeHealth health) {
+    /** Returns the admin state for a health. A draining disk that fails keeps draining. */
+    private static @Nullable AdminState order(DiskInfo disk, DiskHealth health) {
         return switch (health) {
             case DRAINING -> new AdminState(AdminStateKind.DRAIN, 1, START_MS, 0);
-            case FAILED, SUSPECTED, DEGRADED -> node.adminState();
+            case FAILED, SUSPECTED, DEGRADED -> disk.adminState();
             case HEALTHY, OFFLINE, MAINTENANCE -> null;
         };
     }
 
-    /** Returns the nodes that match a pattern. {@code 2-*} matches all of datacenter 2. */
-    private List<NodeId> matching(String name) {
-        List<NodeId> found = nodes.keySet().stream().filter(id -> isNamed(id, name)).toList();
+    /** Returns the disks that match a pattern. {@code 2-*} matches all of datacenter 2. */
+    private List<DiskId> matching(String name) {
+        List<DiskId> found = disks.keySet().stream().filter(id -> isNamed(id, name)).toList();
         assertThat(found).as(name).isNotEmpty();
         return found;
     }
 
-    private static boolean isNamed(NodeId id, String pattern) {
+    private static boolean isNamed(DiskId id, String pattern) {
         return Stream.of(pattern.split("\\|", -1))
                 .anyMatch(one ->
                         one.equals("*")
@@ -238,7 +238,7 @@ final class RepairScenarioRunner {
             int limit = cluster().limits(rules).datacenter();
             for (int number = 1; roundRobin.size() < rules.scheme().totalShards(); number++) {
                 assertThat(number).as("capacity for all shards").isLessThan(100);
-                for (NodeId id : nodes.keySet()) {
+                for (DiskId id : disks.keySet()) {
                     String[] parts = id.value().split("-", 2);
                     if (Integer.parseInt(parts[1]) == number
                             && roundRobin.size() < rules.scheme().totalShards()
@@ -258,7 +258,7 @@ final class RepairScenarioRunner {
         List<ShardHolder> holders = new ArrayList<>();
         for (int index = 0; index < names.size(); index++) {
             for (String name : names.get(index).split("\\+", -1)) {
-                holders.add(new ShardHolder(index, new NodeId(name), true, ShardState.STORED));
+                holders.add(new ShardHolder(index, new DiskId(name), true, ShardState.STORED));
             }
         }
         ChunkShape shape =
@@ -274,22 +274,22 @@ final class RepairScenarioRunner {
         emitChunkEvents(chunk, chunk);
     }
 
-    /** Handles a step of the form {@code <verb> <shard index> on <node>}. */
+    /** Handles a step of the form {@code <verb> <shard index> on <disk>}. */
     private void hold(Step step, ShardState state) {
         ChunkRow before = placed();
         int index = Integer.parseInt(step.word(0));
-        NodeId node = new NodeId(step.word(2));
+        DiskId disk = new DiskId(step.word(2));
         List<ShardHolder> holders = new ArrayList<>(before.holders());
-        boolean assigned = holders.removeIf(h -> h.index() == index && h.node().equals(node));
-        holders.add(new ShardHolder(index, node, assigned, state));
+        boolean assigned = holders.removeIf(h -> h.index() == index && h.disk().equals(disk));
+        holders.add(new ShardHolder(index, disk, assigned, state));
         emitChunkEvents(before, before.withHolders(holders));
     }
 
     private void move(Step step) {
         ChunkRow before = placed();
         ShardId shard = new ShardId(CHUNK, Integer.parseInt(step.word(0)));
-        NodeId from = new NodeId(step.word(2));
-        NodeId to = new NodeId(step.word(4));
+        DiskId from = new DiskId(step.word(2));
+        DiskId to = new DiskId(step.word(4));
         emitChunkEvents(
                 before,
                 ChunkFold.apply(before, new ShardMoveRequested(shard, from, to, "test", nowMs)));
@@ -299,7 +299,7 @@ final class RepairScenarioRunner {
         ChunkRow before = placed();
         ShardId shard = new ShardId(CHUNK, Integer.parseInt(step.word(0)));
         ChunkRow after =
-                ChunkFold.apply(before, new ShardRetired(shard, new NodeId(step.word(2)), nowMs));
+                ChunkFold.apply(before, new ShardRetired(shard, new DiskId(step.word(2)), nowMs));
         assertThat(after).as("the retired copy was valid").isNotEqualTo(before);
         emitChunkEvents(before, after);
     }
@@ -307,29 +307,29 @@ final class RepairScenarioRunner {
     private void emitChunkEvents(ChunkRow before, ChunkRow after) {
         ChunkTransition update =
                 ChunkTransition.of(
-                        CHUNK, before, after, new UnavailableNodes(down(), drainingNodes()));
+                        CHUNK, before, after, new UnavailableDisks(down(), drainingDisks()));
         chunk = update.row();
         for (ChunkEvent event : update.events()) {
             row = RepairFold.apply(row, event, nowMs, nowMs);
         }
     }
 
-    private Set<NodeId> down() {
-        return nodes.values().stream()
-                .filter(node -> !node.health().shardsAvailable())
-                .map(NodeInfo::id)
+    private Set<DiskId> down() {
+        return disks.values().stream()
+                .filter(disk -> !disk.health().shardsAvailable())
+                .map(DiskInfo::id)
                 .collect(Collectors.toSet());
     }
 
-    private Set<NodeId> drainingNodes() {
-        return nodes.values().stream()
-                .filter(NodeInfo::isDraining)
-                .map(NodeInfo::id)
+    private Set<DiskId> drainingDisks() {
+        return disks.values().stream()
+                .filter(DiskInfo::isDraining)
+                .map(DiskInfo::id)
                 .collect(Collectors.toSet());
     }
 
     private RepairCluster cluster() {
-        return RepairCluster.over(new ClusterMap(epoch, List.copyOf(nodes.values())));
+        return RepairCluster.over(new ClusterMap(epoch, List.copyOf(disks.values())));
     }
 
     private RepairScheduled inFlight() {
@@ -348,9 +348,9 @@ final class RepairScenarioRunner {
                 ChunkRow before = chunk;
                 List<ShardHolder> holders = new ArrayList<>(before.holders());
                 holders.removeIf(
-                        h -> h.index() == target.index() && h.node().equals(target.node()));
+                        h -> h.index() == target.index() && h.disk().equals(target.disk()));
                 holders.add(
-                        new ShardHolder(target.index(), target.node(), false, ShardState.STORED));
+                        new ShardHolder(target.index(), target.disk(), false, ShardState.STORED));
                 emitChunkEvents(before, before.withHolders(holders));
                 if (row == null) {
                     return;
@@ -362,19 +362,19 @@ final class RepairScenarioRunner {
     private void outcome(String word, String kind) {
         int index = Integer.parseInt(word);
         RepairScheduled command = inFlight();
-        NodeId node =
+        DiskId disk =
                 command.targets().stream()
                         .filter(target -> target.index() == index)
                         .findFirst()
                         .orElseThrow()
-                        .node();
+                        .disk();
         ShardId shard = new ShardId(CHUNK, index);
         RepairEvent event =
                 switch (kind) {
-                    case "done" -> new ShardRelocated(shard, node, node, nowMs);
+                    case "done" -> new ShardRelocated(shard, disk, disk, nowMs);
                     case "failed" ->
-                            new RepairFailed(shard, node, command.attempt(), "test", nowMs);
-                    default -> new RepairCancelled(shard, node, command.attempt(), "test", nowMs);
+                            new RepairFailed(shard, disk, command.attempt(), "test", nowMs);
+                    default -> new RepairCancelled(shard, disk, command.attempt(), "test", nowMs);
                 };
         row = RepairFold.apply(requireNonNull(row), event, LIMITS, nowMs);
     }
@@ -383,10 +383,10 @@ final class RepairScenarioRunner {
         ChunkLayout survey = new ChunkLayout(rules.name(), rules.scheme(), 1 << 10, List.of());
         for (int i = 0; i < Integer.parseInt(step.word(0)); i++) {
             ChunkId other = new ChunkId(new StreamId(new UUID(8, ++busyCount)), 0);
-            NodeId node = new NodeId(step.words().size() > 2 ? step.word(2) : "x" + busyCount);
+            DiskId disk = new DiskId(step.words().size() > 2 ? step.word(2) : "x" + busyCount);
             load.begin(
                     RepairScheduled.of(
-                            other, List.of(new ShardTarget(0, node)), "busy", 1, nowMs, nowMs),
+                            other, List.of(new ShardTarget(0, disk)), "busy", 1, nowMs, nowMs),
                     survey,
                     cluster());
         }
@@ -397,7 +397,7 @@ final class RepairScenarioRunner {
         int shardBytes = scheme.shardSizeBytes(Integer.parseInt(step.word(0)) << 20);
         ChunkLayout survey = new ChunkLayout("", scheme, shardBytes, List.of());
         ChunkId other = new ChunkId(new StreamId(new UUID(8, ++busyCount)), 0);
-        ShardTarget target = new ShardTarget(0, new NodeId(step.word(2)));
+        ShardTarget target = new ShardTarget(0, new DiskId(step.word(2)));
         load.begin(
                 RepairScheduled.of(other, List.of(target), "busy", 1, nowMs, nowMs),
                 survey,
@@ -406,7 +406,7 @@ final class RepairScenarioRunner {
 
     private static BackgroundThrottle parseThrottle(double share, List<String> words) {
         return words.size() > 2
-                ? new BackgroundThrottle(1, Map.of(new NodeId(words.get(2)), share))
+                ? new BackgroundThrottle(1, Map.of(new DiskId(words.get(2)), share))
                 : new BackgroundThrottle(share, Map.of());
     }
 
@@ -463,45 +463,45 @@ final class RepairScenarioRunner {
                     .as(word)
                     .anyMatch(target ->
                             (parts[0].equals("*") || target.index() == Integer.parseInt(parts[0]))
-                                    && isNamed(target.node(), parts[1]));
+                                    && isNamed(target.disk(), parts[1]));
         }
     }
 
     /**
-     * Asserts that targets are writable, that losing a node loses at most one shard, and that
+     * Asserts that targets are writable, that losing a disk loses at most one shard, and that
      * losing a datacenter loses no more than the class allows.
      */
     private void assertPlacementRules(RepairScheduled command) {
-        Map<Integer, Set<NodeId>> copies = copies();
+        Map<Integer, Set<DiskId>> copies = copies();
         int limit = cluster().limits(rules).datacenter();
         for (ShardTarget target : command.targets()) {
-            NodeInfo node = requireNonNull(nodes.get(target.node()));
-            assertThat(node.health().acceptsShards()).as("%s", target).isTrue();
-            assertThat(rules.allows(node.location().datacenter())).as("%s", target).isTrue();
-            assertThat(copies.values()).as("%s", target).doesNotContain(Set.of(node.id()));
-            copies.put(target.index(), Set.of(node.id()));
+            DiskInfo disk = requireNonNull(disks.get(target.disk()));
+            assertThat(disk.health().acceptsShards()).as("%s", target).isTrue();
+            assertThat(rules.allows(disk.location().datacenter())).as("%s", target).isTrue();
+            assertThat(copies.values()).as("%s", target).doesNotContain(Set.of(disk.id()));
+            copies.put(target.index(), Set.of(disk.id()));
             assertThat(copies.values())
                     .as("only in the datacenter of %s", target)
                     .filteredOn(ids ->
                             ids.stream()
-                                    .map(id -> requireNonNull(nodes.get(id)).location())
+                                    .map(id -> requireNonNull(disks.get(id)).location())
                                     .allMatch(place ->
                                             place.datacenter()
-                                                    .equals(node.location().datacenter())))
+                                                    .equals(disk.location().datacenter())))
                     .hasSizeLessThanOrEqualTo(limit);
         }
         assertThat(command.leaseEndMs()).isEqualTo(nowMs + LIMITS.leaseMs());
     }
 
-    /** Returns the nodes that hold each available shard. */
-    private Map<Integer, Set<NodeId>> copies() {
-        Set<NodeId> down = down();
+    /** Returns the disks that hold each available shard. */
+    private Map<Integer, Set<DiskId>> copies() {
+        Set<DiskId> down = down();
         return chunk.holders().stream()
-                .filter(h -> h.state() == ShardState.STORED && !down.contains(h.node()))
+                .filter(h -> h.state() == ShardState.STORED && !down.contains(h.disk()))
                 .collect(
                         Collectors.groupingBy(
                                 ShardHolder::index,
                                 TreeMap::new,
-                                Collectors.mapping(ShardHolder::node, Collectors.toSet())));
+                                Collectors.mapping(ShardHolder::disk, Collectors.toSet())));
     }
 }

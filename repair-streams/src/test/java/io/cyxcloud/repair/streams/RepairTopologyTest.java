@@ -19,11 +19,11 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
@@ -113,31 +113,31 @@ class RepairTopologyTest {
                 1,
                 IntStream.range(0, 10)
                         .mapToObj(i ->
-                                new NodeInfo(
-                                        node(i),
-                                        new NodeLocation("dc", "r" + i),
-                                        new NodeEndpoint("localhost", 1),
+                                new DiskInfo(
+                                        disk(i),
+                                        new DiskLocation("dc", "r" + i),
+                                        new DiskEndpoint("localhost", 1),
                                         1 << 30,
-                                        i == 8 ? NodeHealth.FAILED : NodeHealth.HEALTHY))
+                                        i == 8 ? DiskHealth.FAILED : DiskHealth.HEALTHY))
                         .toList());
     }
 
-    private static NodeId node(int number) {
-        return new NodeId("n" + number);
+    private static DiskId disk(int number) {
+        return new DiskId("n" + number);
     }
 
     private static ChunkId chunk(int index) {
         return new ChunkId(STREAM, index);
     }
 
-    /** Returns an event for an RS(4,2) chunk on the first six nodes, with the given shards lost. */
+    /** Returns an event for an RS(4,2) chunk on the first six disks, with the given shards lost. */
     private static ChunkDegraded degraded(int chunk, Integer... gone) {
         List<ShardHolder> holders = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             boolean isGone = List.of(gone).contains(i);
             holders.add(
                     new ShardHolder(
-                            i, node(i), true, isGone ? ShardState.GONE : ShardState.STORED));
+                            i, disk(i), true, isGone ? ShardState.GONE : ShardState.STORED));
         }
         return new ChunkDegraded(
                 chunk(chunk),
@@ -147,14 +147,14 @@ class RepairTopologyTest {
     }
 
     /**
-     * Returns an event for an RS(10,4) chunk with one shard on a failed node and some on unknown
-     * nodes.
+     * Returns an event for an RS(10,4) chunk with one shard on a failed disk and some on unknown
+     * disks.
      */
     private static ChunkDegraded patient(int chunk) {
         List<ShardHolder> holders = new ArrayList<>();
         for (int i = 0; i < 14; i++) {
-            NodeId node = i < 9 ? node(i) : new NodeId("x" + i);
-            holders.add(new ShardHolder(i, node, true, ShardState.STORED));
+            DiskId disk = i < 9 ? disk(i) : new DiskId("x" + i);
+            holders.add(new ShardHolder(i, disk, true, ShardState.STORED));
         }
         return new ChunkDegraded(
                 chunk(chunk),
@@ -185,20 +185,20 @@ class RepairTopologyTest {
         assertThat(sent).singleElement().satisfies(c -> assertThat(c.targets()).hasSize(2));
         assertThat(load.count()).isEqualTo(1);
         assertThat(sentAfter(10_000)).isEmpty();
-        pipe(new ShardRelocated(new ShardId(chunk(0), 1), node(1), node(1), 4));
-        pipe(new ShardRelocated(new ShardId(chunk(0), 3), node(3), node(3), 4));
+        pipe(new ShardRelocated(new ShardId(chunk(0), 1), disk(1), disk(1), 4));
+        pipe(new ShardRelocated(new ShardId(chunk(0), 3), disk(3), disk(3), 4));
         assertThat(load.count()).isZero();
         pipe(new ChunkComplete(chunk(0)));
         assertThat(sentAfter(400_000)).isEmpty();
     }
 
     @Test
-    void aNewNodeEndsTheWaitForATarget() {
-        map = new ClusterMap(2, map().nodes().subList(0, 5));
+    void aNewDiskEndsTheWaitForATarget() {
+        map = new ClusterMap(2, map().disks().subList(0, 5));
         pipe(degraded(0, 5));
         assertThat(sentAfter(500)).isEmpty();
         assertThat(sentAfter(500)).isEmpty();
-        map = new ClusterMap(3, map().nodes());
+        map = new ClusterMap(3, map().disks());
         assertThat(sentAfter(500)).hasSize(1);
     }
 
@@ -206,10 +206,10 @@ class RepairTopologyTest {
     void retriesFailedAndTimedOutAttempts() {
         pipe(degraded(0, 1));
         assertThat(sentAfter(500)).hasSize(1);
-        pipe(new RepairFailed(new ShardId(chunk(0), 1), node(1), 1, "down", 2));
+        pipe(new RepairFailed(new ShardId(chunk(0), 1), disk(1), 1, "down", 2));
         assertThat(sentAfter(4_000)).isEmpty();
         assertThat(sentAfter(2_000)).extracting(RepairScheduled::attempt).containsExactly(2);
-        pipe(new RepairFailed(new ShardId(chunk(0), 1), node(1), 1, "late", 2));
+        pipe(new RepairFailed(new ShardId(chunk(0), 1), disk(1), 1, "late", 2));
         assertThat(sentAfter(290_000)).isEmpty();
         var _ = sentAfter(10_000); // the lease ends
         assertThat(sentAfter(10_000)).extracting(RepairScheduled::attempt).containsExactly(3);

@@ -700,7 +700,7 @@ class S3GatewayIT {
     void mapsBackendFailuresToErrors() {
         put("fail", bytes(200_000));
         try (S3Client once = withoutRetries()) {
-            STREAMS.failWrites(IngestException.Kind.TOO_FEW_NODES);
+            STREAMS.failWrites(IngestException.Kind.TOO_FEW_DISKS);
             for (int size : new int[] {10, 1 << 20}) {
                 assertFails(
                         503,

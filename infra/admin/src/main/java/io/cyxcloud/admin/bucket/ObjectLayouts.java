@@ -172,7 +172,7 @@ final class ObjectLayouts {
         for (ShardLocation shard : chunk.shards()) {
             shards.addObject()
                     .put("index", shard.index())
-                    .put("disk", shard.node().value())
+                    .put("disk", shard.disk().value())
                     .put("acknowledged", shard.acknowledged());
         }
         return json;

@@ -1,8 +1,8 @@
 package io.cyxcloud.admin.cluster;
 
 import io.cyxcloud.admin.status.core.ClusterStatus;
+import io.cyxcloud.admin.status.core.DiskStatus;
 import io.cyxcloud.admin.status.core.HealthVerdict;
-import io.cyxcloud.admin.status.core.NodeStatus;
 import io.cyxcloud.admin.status.core.RedundancySummary;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ enum AlertRule {
             "CyxCloudDiskNotSound",
             "ticket",
             "`./cyxcloud machine {{ $labels.disk }}` shows the cause. If the disk is full, add capacity. If it is broken, replace it with an empty disk (restart a separate role). Its shards are rebuilt automatically."),
-    NODE_FULL(
+    DISK_FULL(
             "CyxCloudDiskFull",
             "ticket",
             "`./cyxcloud rebalance` shows whether the other disks are equally full. If so, add disks. Otherwise rebalancing is in progress or paused."),
@@ -105,17 +105,17 @@ enum AlertRule {
                 "The event log is larger than log.retentionSize");
         REPAIR_FAILS.add(
                 all, status.failedInMinute() > 0, "Repair attempts failed in the last minute");
-        for (NodeStatus node : status.nodes()) {
-            String id = node.info().id().value();
-            if (!node.problem().isEmpty()) {
+        for (DiskStatus disk : status.disks()) {
+            String id = disk.info().id().value();
+            if (!disk.problem().isEmpty()) {
                 all.add(
                         new Active(
                                 DISK_NOT_SOUND.alert,
                                 DISK_NOT_SOUND.severity,
-                                "Disk " + id + ": " + node.problem(),
+                                "Disk " + id + ": " + disk.problem(),
                                 DISK_NOT_SOUND.runbook.replace("{{ $labels.disk }}", id)));
             }
-            NODE_FULL.add(all, node.usedFraction() > 0.9, "Disk " + id + " is more than 90 % full");
+            DISK_FULL.add(all, disk.usedFraction() > 0.9, "Disk " + id + " is more than 90 % full");
         }
         return all;
     }

@@ -22,7 +22,7 @@ public record CapacityForecast(
     public record Usage(long atMs, long usedBytes) {}
 
     /**
-     * Uses the median slope of all pairs (Theil-Sen), so a sample that lacks a node has little
+     * Uses the median slope of all pairs (Theil-Sen), so a sample that lacks a disk has little
      * effect.
      */
     static CapacityForecast of(List<Usage> samples, long freeBytes) {

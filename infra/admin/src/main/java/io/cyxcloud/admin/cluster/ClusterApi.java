@@ -8,10 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints for status, nodes, machines and the log. A {@code report} is the response as text.
+ * The endpoints for status, disks, machines and the log. A {@code report} is the response as text.
  */
 public final class ClusterApi {
-    /** With {@code asOf} (Unix ms), the response has only the nodes at that time. */
+    /** With {@code asOf} (Unix ms), the response has only the disks at that time. */
     public record StatusQuery(@Nullable Long asOf) {}
 
     public record StatusText(int exitStatus, JsonNode status, String report) {}
@@ -27,7 +27,7 @@ public final class ClusterApi {
         REMOVED
     }
 
-    /** A node. {@code progress} describes its drain, and is complete once {@code counted}. */
+    /** A disk. {@code progress} describes its drain, and is complete once {@code counted}. */
     public record DiskDetail(
             JsonNode disk,
             String health,
@@ -36,7 +36,7 @@ public final class ClusterApi {
             String progress,
             String report) {}
 
-    /** The {@code unused} storage classes need not fit on the remaining nodes. */
+    /** The {@code unused} storage classes need not fit on the remaining disks. */
     public record Drain(String disk, List<String> unused) {}
 
     public record Replace(String disk, String successor, List<String> unused) {}
@@ -110,7 +110,7 @@ public final class ClusterApi {
                     None.class,
                     Rows.class,
                     "List the storage classes and the failures that they tolerate.");
-    public static final Endpoint<None, Rows> NODES =
+    public static final Endpoint<None, Rows> DISKS =
             Endpoint.get(
                     "listDisks",
                     "/disks",
@@ -118,7 +118,7 @@ public final class ClusterApi {
                     None.class,
                     Rows.class,
                     "List the disks.");
-    public static final Endpoint<DiskName, DiskDetail> NODE =
+    public static final Endpoint<DiskName, DiskDetail> DISK =
             Endpoint.get(
                     "getDisk",
                     "/disks/show",
@@ -126,7 +126,7 @@ public final class ClusterApi {
                     DiskName.class,
                     DiskDetail.class,
                     "Return a disk and the progress of its drain.");
-    public static final Endpoint<Drain, None> DRAIN_NODE =
+    public static final Endpoint<Drain, None> DRAIN_DISK =
             Endpoint.post(
                     "drainDisk",
                     "/disks/drain",
@@ -134,7 +134,7 @@ public final class ClusterApi {
                     Drain.class,
                     None.class,
                     "Start to copy a disk's shards to other disks.");
-    public static final Endpoint<Replace, None> REPLACE_NODE =
+    public static final Endpoint<Replace, None> REPLACE_DISK =
             Endpoint.post(
                     "replaceDisk",
                     "/disks/replace",
@@ -142,7 +142,7 @@ public final class ClusterApi {
                     Replace.class,
                     None.class,
                     "Start to move a disk's shards to a successor. The cluster then removes the disk.");
-    public static final Endpoint<DiskName, None> CANCEL_NODE_DRAIN =
+    public static final Endpoint<DiskName, None> CANCEL_DISK_DRAIN =
             Endpoint.post(
                     "cancelDiskDrain",
                     "/disks/cancel-drain",
@@ -166,7 +166,7 @@ public final class ClusterApi {
                     DiskName.class,
                     None.class,
                     "End a disk's maintenance.");
-    public static final Endpoint<DiskName, None> REMOVE_NODE =
+    public static final Endpoint<DiskName, None> REMOVE_DISK =
             Endpoint.post(
                     "removeDisk",
                     "/disks/remove",

@@ -6,15 +6,15 @@ import io.cyxcloud.admin.api.None;
 import io.cyxcloud.backup.checkpoint.CheckpointClient;
 import io.cyxcloud.backup.format.CausalEndOffsets;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
+import io.cyxcloud.events.disk.MembershipCommand;
+import io.cyxcloud.events.disk.MembershipCommand.AdminCommand;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.node.MembershipCommand;
-import io.cyxcloud.events.node.MembershipCommand.AdminCommand;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.sections.SchemaSection;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -41,8 +41,8 @@ final class ClusterLog implements AutoCloseable {
     private final CyxConfig.Kafka brokers;
     private final KafkaAccess kafka;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Map<NodeId, DrainProgress> drains = new HashMap<>();
-    private final Map<NodeId, Long> drainEpochs = new HashMap<>();
+    private final Map<DiskId, DrainProgress> drains = new HashMap<>();
+    private final Map<DiskId, Long> drainEpochs = new HashMap<>();
     private ClusterMap map = ClusterMap.EMPTY;
     private @Nullable EventTail<ClusterMap> maps;
     private @Nullable EventTail<MembershipCommand> counts;
@@ -89,7 +89,7 @@ final class ClusterLog implements AutoCloseable {
     /** The progress of a drain as text, and whether every partition has counted. */
     record Progress(boolean counted, String line) {}
 
-    Progress progress(NodeId node) throws IOException, InterruptedException {
+    Progress progress(DiskId disk) throws IOException, InterruptedException {
         return locked(() -> {
             if (counts == null) {
                 try (BrokerLink link =
@@ -100,11 +100,11 @@ final class ClusterLog implements AutoCloseable {
             }
             counts.drain((_, atMs, command) -> {
                 if (command instanceof MembershipCommand.ReportDrainProgress count
-                        && count.epoch() >= epoch(count.node())) {
-                    drain(count.node()).update(count, atMs);
+                        && count.epoch() >= epoch(count.disk())) {
+                    drain(count.disk()).update(count, atMs);
                 }
             });
-            DrainProgress progress = drain(node);
+            DrainProgress progress = drain(disk);
             return new Progress(progress.hasAllCounts(), progress.line());
         });
     }
@@ -117,7 +117,7 @@ final class ClusterLog implements AutoCloseable {
      * Executes a membership command, and throws {@link OperatorException} unless it was applied.
      */
     None execute(AdminCommand command) throws InterruptedException {
-        try (NodeAdminClient membership = new NodeAdminClient(kafka)) {
+        try (DiskAdminClient membership = new DiskAdminClient(kafka)) {
             String rejection = membership.execute(command);
             if (!rejection.isEmpty()) {
                 throw new OperatorException(rejection);
@@ -157,17 +157,17 @@ final class ClusterLog implements AutoCloseable {
         return checkpoints;
     }
 
-    private long epoch(NodeId node) {
-        return map.node(node).map(NodeInfo::adminState).map(AdminState::epoch).orElse(0L);
+    private long epoch(DiskId disk) {
+        return map.disk(disk).map(DiskInfo::adminState).map(AdminState::epoch).orElse(0L);
     }
 
     /** Discards the counts of an earlier drain. */
-    private DrainProgress drain(NodeId node) {
-        Long epoch = epoch(node);
-        if (!epoch.equals(drainEpochs.put(node, epoch))) {
-            drains.remove(node);
+    private DrainProgress drain(DiskId disk) {
+        Long epoch = epoch(disk);
+        if (!epoch.equals(drainEpochs.put(disk, epoch))) {
+            drains.remove(disk);
         }
-        return drains.computeIfAbsent(node, _ -> new DrainProgress(partitionCount));
+        return drains.computeIfAbsent(disk, _ -> new DrainProgress(partitionCount));
     }
 
     private <T> T locked(AdminCluster.Opener<T> read) throws IOException, InterruptedException {

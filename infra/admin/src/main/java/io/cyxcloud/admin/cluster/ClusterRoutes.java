@@ -14,7 +14,7 @@ import io.cyxcloud.admin.status.ClusterStatusReader;
 import io.cyxcloud.admin.status.StatusJson;
 import io.cyxcloud.admin.status.StatusReport;
 import io.cyxcloud.admin.status.core.ClusterStatus;
-import io.cyxcloud.admin.status.core.NodesFold;
+import io.cyxcloud.admin.status.core.DisksFold;
 import io.cyxcloud.backup.checkpoint.CheckpointClient;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.json.Json;
@@ -29,12 +29,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Implements the endpoints for status, nodes, machines and background work. */
+/** Implements the endpoints for status, disks, machines and background work. */
 public final class ClusterRoutes {
     /** A count that takes longer resumes with the next command. */
     private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(15);
 
-    /** A node with no heartbeat in this window is shown with its cluster map entry only. */
+    /** A disk with no heartbeat in this window is shown with its cluster map entry only. */
     private static final long HEARTBEAT_WINDOW_MS = 10_000;
 
     private ClusterRoutes() {}
@@ -65,7 +65,7 @@ public final class ClusterRoutes {
                                 (caller, request) -> checkpoint(cluster, caller, request)));
         return Stream.of(
                         own,
-                        NodeRoutes.of(cluster),
+                        DiskRoutes.of(cluster),
                         RebalanceRoutes.of(cluster),
                         MachineRoutes.of(cluster))
                 .flatMap(List::stream)
@@ -113,26 +113,26 @@ public final class ClusterRoutes {
             throw AdminException.invalid("asOf: expected a past time in Unix ms");
         }
         LogHistoryReader log = new LogHistoryReader(cluster.context().history());
-        NodesFold nodes = new NodesFold();
-        nodes.apply(log.last(Topics.CLUSTER_MAP, timeMs).orElse(ClusterMap.EMPTY));
+        DisksFold disks = new DisksFold();
+        disks.apply(log.last(Topics.CLUSTER_MAP, timeMs).orElse(ClusterMap.EMPTY));
         log.between(
                 Topics.HEARTBEATS,
                 timeMs - HEARTBEAT_WINDOW_MS,
                 timeMs,
-                (_, atMs, heartbeat) -> nodes.apply(heartbeat, atMs));
+                (_, atMs, heartbeat) -> disks.apply(heartbeat, atMs));
         ObjectNode json =
                 Json.MAPPER
                         .createObjectNode()
                         .put("atMs", timeMs)
-                        .put("epoch", nodes.map().epoch());
-        json.set("disks", StatusJson.of(nodes.nodes()));
+                        .put("epoch", disks.map().epoch());
+        json.set("disks", StatusJson.of(disks.disks()));
         return json;
     }
 
     private static CapacityForecast forecast(AdminCluster cluster)
             throws IOException, InterruptedException {
         ClusterStatus status = read(cluster, false);
-        if (status.nodes().isEmpty()) {
+        if (status.disks().isEmpty()) {
             throw AdminException.unavailable("the cluster status is unknown; try again later");
         }
         List<CapacityForecast.Usage> samples =

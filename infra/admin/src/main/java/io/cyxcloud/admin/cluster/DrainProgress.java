@@ -1,6 +1,6 @@
 package io.cyxcloud.admin.cluster;
 
-import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
+import io.cyxcloud.events.disk.MembershipCommand.ReportDrainProgress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Tracks how much data remains on a draining node, as counted by the chunk partitions, and the copy
+ * Tracks how much data remains on a draining disk, as counted by the chunk partitions, and the copy
  * rate. The caller supplies the time. Not thread-safe.
  */
 final class DrainProgress {
@@ -21,7 +21,7 @@ final class DrainProgress {
     /**
      * A sample of the data that remains to be copied.
      *
-     * @param shardCount shards that are stored only on the draining node
+     * @param shardCount shards that are stored only on the draining disk
      */
     record Remaining(long atMs, long shardCount, long bytes) {}
 

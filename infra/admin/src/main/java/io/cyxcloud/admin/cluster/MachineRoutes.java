@@ -4,12 +4,12 @@ import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.api.Route;
-import io.cyxcloud.events.node.MembershipCommand.CancelDrain;
-import io.cyxcloud.events.node.MembershipCommand.DrainNode;
+import io.cyxcloud.events.disk.MembershipCommand.CancelDrain;
+import io.cyxcloud.events.disk.MembershipCommand.DrainDisk;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.MachineEntry;
@@ -102,12 +102,12 @@ final class MachineRoutes {
 
     private static ClusterApi.MemberState state(Member member) {
         return new ClusterApi.MemberState(
-                member.nodes().stream().map(NodeId::value).toList(),
+                member.diskIds().stream().map(DiskId::value).toList(),
                 member.isDraining(),
                 member.holdsLog());
     }
 
-    /** Drains all nodes or none: a rejection cancels the drains that this call has started. */
+    /** Drains all disks or none: a rejection cancels the drains that this call has started. */
     private ClusterApi.MemberState drain(ClusterApi.MemberDrain request)
             throws IOException, InterruptedException {
         PeerAdmin admin = admin();
@@ -115,14 +115,14 @@ final class MachineRoutes {
         member.checkDrain();
         ClusterLog log = ClusterLog.of(cluster);
         ClusterMap map = log.map();
-        List<NodeId> started = new ArrayList<>();
-        try (NodeAdminClient membership = new NodeAdminClient(log.kafka())) {
-            for (NodeId node :
-                    member.nodes().stream().filter(one -> !isLeaving(map, one)).toList()) {
+        List<DiskId> started = new ArrayList<>();
+        try (DiskAdminClient membership = new DiskAdminClient(log.kafka())) {
+            for (DiskId node :
+                    member.diskIds().stream().filter(one -> !isLeaving(map, one)).toList()) {
                 String rejection =
                         membership.execute(
-                                new DrainNode(
-                                        NodeRoutes.commandId(),
+                                new DrainDisk(
+                                        DiskRoutes.commandId(),
                                         node,
                                         request.unused(),
                                         System.currentTimeMillis()));
@@ -143,7 +143,7 @@ final class MachineRoutes {
         ClusterLog log = ClusterLog.of(cluster);
         setDraining(admin, member, false);
         ClusterMap map = log.map();
-        cancel(log, member.nodes().stream().filter(node -> isLeaving(map, node)).toList());
+        cancel(log, member.diskIds().stream().filter(node -> isLeaving(map, node)).toList());
         return None.VALUE;
     }
 
@@ -154,7 +154,7 @@ final class MachineRoutes {
             return;
         }
         ClusterMap map = ClusterLog.of(cluster).map();
-        member.checkDrained(node -> map.node(node).map(MachineRoutes::isEmpty).orElse(true));
+        member.checkDrained(node -> map.disk(node).map(MachineRoutes::isEmpty).orElse(true));
         // Leaving stops the machine's console, which then could not record the removal.
         if (cluster.isServing()
                 && member.disk() == null
@@ -204,12 +204,12 @@ final class MachineRoutes {
                                 + end);
     }
 
-    private static void cancel(ClusterLog log, List<NodeId> nodes) throws InterruptedException {
-        for (NodeId node : nodes) {
+    private static void cancel(ClusterLog log, List<DiskId> disks) throws InterruptedException {
+        for (DiskId node : disks) {
             var _ =
                     log.execute(
                             new CancelDrain(
-                                    NodeRoutes.commandId(), node, System.currentTimeMillis()));
+                                    DiskRoutes.commandId(), node, System.currentTimeMillis()));
         }
     }
 
@@ -227,13 +227,13 @@ final class MachineRoutes {
         }
     }
 
-    private static boolean isLeaving(ClusterMap map, NodeId id) {
-        return map.node(id)
+    private static boolean isLeaving(ClusterMap map, DiskId id) {
+        return map.disk(id)
                 .filter(node -> node.isDraining() || node.hasAdminState(AdminStateKind.OFFLINE))
                 .isPresent();
     }
 
-    private static boolean isEmpty(NodeInfo node) {
+    private static boolean isEmpty(DiskInfo node) {
         return node.hasAdminState(AdminStateKind.OFFLINE)
                 || node.hasAdminState(AdminStateKind.REMOVED);
     }

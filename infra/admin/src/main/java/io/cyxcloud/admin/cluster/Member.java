@@ -1,6 +1,6 @@
 package io.cyxcloud.admin.cluster;
 
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.MachineEntry;
@@ -39,10 +39,10 @@ record Member(Roster roster, MachineEntry machine, @Nullable DiskEntry disk) {
         return disk == null ? machine.name() : machine.nameOf(disk).toString();
     }
 
-    List<NodeId> nodes() {
+    List<DiskId> diskIds() {
         return disks().stream()
                 .filter(one -> !one.metadataOnly())
-                .map(one -> machine.nameOf(one).node())
+                .map(one -> machine.nameOf(one).id())
                 .toList();
     }
 
@@ -70,7 +70,7 @@ record Member(Roster roster, MachineEntry machine, @Nullable DiskEntry disk) {
                         + String.join(", ", names);
     }
 
-    /** Checks all but capacity, which membership checks for each node. */
+    /** Checks all but capacity, which membership checks for each disk. */
     void checkDrain() {
         requireNotLast();
         for (DiskEntry one : disks()) {
@@ -85,11 +85,11 @@ record Member(Roster roster, MachineEntry machine, @Nullable DiskEntry disk) {
     /**
      * Checks that nothing depends on it any longer.
      *
-     * @param isEmpty selects the nodes whose shards have all been copied
+     * @param isEmpty selects the disks whose shards have all been copied
      */
-    void checkDrained(Predicate<NodeId> isEmpty) {
+    void checkDrained(Predicate<DiskId> isEmpty) {
         requireNotLast();
-        if (!isDraining() || holdsLog() || !nodes().stream().allMatch(isEmpty)) {
+        if (!isDraining() || holdsLog() || !diskIds().stream().allMatch(isEmpty)) {
             checkDrain(); // a failed disk needs other advice
             throw new OperatorException(
                     "%1$s is not drained: run 'cyxcloud machine drain %1$s' until it finishes, or use --lost if it is gone for good"

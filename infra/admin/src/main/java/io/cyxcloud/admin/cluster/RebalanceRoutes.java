@@ -3,14 +3,14 @@ package io.cyxcloud.admin.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.api.Route;
+import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.disk.MembershipCommand.PauseRebalance;
+import io.cyxcloud.events.disk.MembershipCommand.ResumeRebalance;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.MembershipCommand.PauseRebalance;
-import io.cyxcloud.events.node.MembershipCommand.ResumeRebalance;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.repair.core.balance.ClusterBalance;
 import io.cyxcloud.repair.core.pace.ReadLatencyThrottler;
 import io.cyxcloud.repair.core.pace.ThrottleLimits;
@@ -24,7 +24,7 @@ import java.util.Map;
 
 /** Implements the endpoints for rebalancing. */
 final class RebalanceRoutes {
-    /** The same window that repair processes read at startup: 200,000 records for 1,000 nodes. */
+    /** The same window that repair processes read at startup: 200,000 records for 1,000 disks. */
     private static final Duration HEARTBEAT_WINDOW = Duration.ofMinutes(3);
 
     private RebalanceRoutes() {}
@@ -34,18 +34,18 @@ final class RebalanceRoutes {
                 Route.of(
                         ClusterApi.REBALANCE,
                         (_, _) -> status(cluster.config(), ClusterLog.of(cluster))),
-                NodeRoutes.command(
+                DiskRoutes.command(
                         cluster,
                         ClusterApi.PAUSE_REBALANCE,
                         _ ->
                                 new PauseRebalance(
-                                        NodeRoutes.commandId(), System.currentTimeMillis())),
-                NodeRoutes.command(
+                                        DiskRoutes.commandId(), System.currentTimeMillis())),
+                DiskRoutes.command(
                         cluster,
                         ClusterApi.RESUME_REBALANCE,
                         _ ->
                                 new ResumeRebalance(
-                                        NodeRoutes.commandId(), System.currentTimeMillis())));
+                                        DiskRoutes.commandId(), System.currentTimeMillis())));
     }
 
     private static ClusterApi.Balance status(CyxConfig config, ClusterLog log)
@@ -54,7 +54,7 @@ final class RebalanceRoutes {
         ReadLatencyThrottler throttle =
                 new ReadLatencyThrottler(
                         ThrottleLimits.of(config.repair().throttleFloorPercent() / 100.0));
-        Map<NodeId, Long> usedBytes = new HashMap<>();
+        Map<DiskId, Long> usedBytes = new HashMap<>();
         EventFeed heartbeats =
                 new EventFeed(
                         kafka,
@@ -64,7 +64,7 @@ final class RebalanceRoutes {
         try {
             heartbeats.drain(entry -> {
                 if (entry.value() instanceof Heartbeat heartbeat) {
-                    usedBytes.put(heartbeat.node(), heartbeat.liveBytes());
+                    usedBytes.put(heartbeat.disk(), heartbeat.liveBytes());
                     throttle.onHeartbeat(heartbeat, entry.timestampMs());
                 }
             });
@@ -92,15 +92,15 @@ final class RebalanceRoutes {
      * The JSON form of the status.
      *
      * @param usedShare fraction of the cluster's usable capacity in use, 0 to 1
-     * @param skew largest difference between a node's utilization and the cluster's
-     * @param usedShares utilization by node
+     * @param skew largest difference between a disk's utilization and the cluster's
+     * @param usedShares utilization by disk
      * @param budgetShare fraction of their budgets that repair and rebalancing may use, 0 to 1
      */
     private record Balance(
             boolean paused,
             double usedShare,
             double skew,
-            Map<NodeId, Double> usedShares,
+            Map<DiskId, Double> usedShares,
             double budgetShare) {}
 
     /**
@@ -121,7 +121,7 @@ final class RebalanceRoutes {
                 .formatted(100 * throttle.throttle().ofCluster(), reads);
     }
 
-    /** Formats one summary line followed by one line per node. */
+    /** Formats one summary line followed by one line per disk. */
     static String report(boolean isPaused, ClusterBalance balance) {
         StringBuilder text = new StringBuilder();
         text.append(
@@ -131,11 +131,11 @@ final class RebalanceRoutes {
                                 100 * balance.clusterUtilization(),
                                 100 * balance.skew()));
         balance.utilizations()
-                .forEach((node, share) ->
+                .forEach((disk, share) ->
                         text.append(
                                 "%-20s %5.1f %%  %+5.1f\n"
                                         .formatted(
-                                                node,
+                                                disk,
                                                 100 * share,
                                                 100 * (share - balance.clusterUtilization()))));
         return text.toString();

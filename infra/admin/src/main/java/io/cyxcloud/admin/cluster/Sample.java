@@ -6,8 +6,8 @@ package io.cyxcloud.admin.cluster;
  * @param atMs Unix ms
  * @param objectCommands object commands per second
  * @param shardEvents shard events per second
- * @param readP99Us read p99 of the slowest node, in microseconds
- * @param writeP99Us write p99 of the slowest node, in microseconds
+ * @param readP99Us read p99 of the slowest disk, in microseconds
+ * @param writeP99Us write p99 of the slowest disk, in microseconds
  * @param repairsInFlight chunks being repaired
  * @param rebuiltInMinute shards rebuilt in the last minute
  * @param incompleteCount chunks with missing shards

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.admin.status.ClusterMeters;
 import io.cyxcloud.admin.status.ClusterStatusReader;
 import io.cyxcloud.admin.status.core.ClusterStatus;
-import io.cyxcloud.admin.status.core.NodeStatus;
+import io.cyxcloud.admin.status.core.DiskStatus;
 import io.cyxcloud.admin.status.core.RedundancySummary;
-import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.thread.BackgroundThread;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
@@ -142,9 +142,9 @@ public final class StatusPoller implements AutoCloseable {
 
     private static long slowest(ClusterStatus status, ToLongFunction<Heartbeat> latency) {
         long slowest = 0;
-        for (NodeStatus node : status.nodes()) {
-            if (node.heartbeat() != null) {
-                slowest = Math.max(slowest, latency.applyAsLong(node.heartbeat()));
+        for (DiskStatus disk : status.disks()) {
+            if (disk.heartbeat() != null) {
+                slowest = Math.max(slowest, latency.applyAsLong(disk.heartbeat()));
             }
         }
         return slowest;

@@ -1,7 +1,7 @@
 package io.cyxcloud.admin.cluster;
 
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,12 +35,12 @@ final class UsageHistory {
         for (long timeMs : times) {
             Long total = totals.get(timeMs);
             if (total == null) {
-                Map<NodeId, Long> used = new HashMap<>();
+                Map<DiskId, Long> used = new HashMap<>();
                 log.between(
                         Topics.HEARTBEATS,
                         timeMs - WINDOW_MS,
                         timeMs,
-                        (_, _, heartbeat) -> used.put(heartbeat.node(), heartbeat.usedBytes()));
+                        (_, _, heartbeat) -> used.put(heartbeat.disk(), heartbeat.usedBytes()));
                 total = used.values().stream().reduce(Long::sum).orElse(-1L);
                 totals.put(timeMs, total);
             }

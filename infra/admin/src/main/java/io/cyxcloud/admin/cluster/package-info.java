@@ -1,4 +1,4 @@
-/** The admin endpoints for status, nodes, machines and background work. */
+/** The admin endpoints for status, disks, machines and background work. */
 @NullMarked
 package io.cyxcloud.admin.cluster;
 

@@ -129,7 +129,7 @@ public final class HistoryApi {
         }
     }
 
-    /** The nodes' disk use. The used bytes include deleted shards that await compaction. */
+    /** The disks' use. The used bytes include deleted shards that await compaction. */
     public record Space(long liveBytes, long usedBytes, long fullDisks, int disks) {}
 
     public static final Endpoint<None, Window> WINDOW =

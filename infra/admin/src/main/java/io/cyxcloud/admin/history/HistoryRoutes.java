@@ -10,8 +10,8 @@ import io.cyxcloud.admin.events.LogSearches;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.admin.job.JobRoutes;
 import io.cyxcloud.admin.job.Jobs;
-import io.cyxcloud.admin.status.NodeSpaceReader;
-import io.cyxcloud.admin.status.core.NodeSpace;
+import io.cyxcloud.admin.status.DiskSpaceReader;
+import io.cyxcloud.admin.status.core.DiskSpace;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.topic.RecordKeys;
@@ -86,8 +86,8 @@ public final class HistoryRoutes {
 
     private static HistoryApi.Space space(AdminCluster cluster)
             throws IOException, InterruptedException {
-        try (NodeSpaceReader reader = new NodeSpaceReader(cluster.context().kafka())) {
-            NodeSpace space = reader.read();
+        try (DiskSpaceReader reader = new DiskSpaceReader(cluster.context().kafka())) {
+            DiskSpace space = reader.read();
             return new HistoryApi.Space(
                     space.liveBytes(),
                     space.usedBytes(),

@@ -1,4 +1,4 @@
-/** The admin endpoints for history, restores and erasure. */
+/** The admin endpoints for history, restores and purge. */
 @NullMarked
 package io.cyxcloud.admin.history;
 

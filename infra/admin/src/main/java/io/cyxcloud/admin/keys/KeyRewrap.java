@@ -39,7 +39,7 @@ import java.util.UUID;
  * Each change is one atomic command, so an interrupted run can simply be repeated.
  *
  * <p>Object data is not rewritten. Backup files are, because a recovery reads their keys from the
- * nodes. It leaves out the history and incomplete uploads.
+ * disks. It leaves out the history and incomplete uploads.
  */
 public final class KeyRewrap implements JobWork {
     /** The job's parameters: the ids of the retired key versions. */

@@ -24,8 +24,8 @@ import io.cyxcloud.events.object.ObjectEvent.KeysRewrapped;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
-import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
 import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectPurged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
@@ -111,7 +111,7 @@ record HistoryEntry(
             case DeleteMarkerCreated of ->
                     "delete marker created: " + version(of.sequence(), of.version());
             case ObjectDeleted of -> "permanently deleted: " + version(of.sequence(), of.version());
-            case ObjectErased of ->
+            case ObjectPurged of ->
                     "purged by %s, including history: %s"
                             .formatted(
                                     of.requestedBy(),

@@ -79,7 +79,7 @@ record ObjectReport(String bucket, String key, ObjectRow row, List<ChunkLocation
     }
 
     private static String holder(ShardLocation shard) {
-        return shard.node() + (shard.acknowledged() ? "" : "?");
+        return shard.disk() + (shard.acknowledged() ? "" : "?");
     }
 
     private static void line(StringBuilder out, String name, String value) {

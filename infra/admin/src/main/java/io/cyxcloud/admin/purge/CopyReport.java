@@ -6,7 +6,7 @@ import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.jobs.replication.ReplicationTarget;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
-import io.cyxcloud.placement.api.query.SharedErasure;
+import io.cyxcloud.placement.api.query.SharedPurge;
 import io.cyxcloud.placement.api.row.BucketRow;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copies that keep bytes of erased objects on the disks. Immutable.
+ * The copies that keep bytes of purged objects on the disks. Immutable.
  *
- * @param copies sorted by the erased object
+ * @param copies sorted by the purged object
  * @param relatives the buckets that may have the object because of a fork or a replication
  */
 public record CopyReport(List<Copy> copies, List<String> relatives) {
@@ -38,18 +38,18 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
     }
 
     /** Looks up the bucket names. A deleted bucket is shown by its id. */
-    static CopyReport of(List<SharedErasure> shared, Metadata metadata) {
+    static CopyReport of(List<SharedPurge> shared, Metadata metadata) {
         Map<BucketId, String> names =
                 bucketNames(
                         metadata,
                         shared.stream()
                                 .flatMap(one ->
-                                        Stream.of(one.erased().bucket(), one.holder().bucket())));
+                                        Stream.of(one.purged().bucket(), one.holder().bucket())));
         return new CopyReport(
                 shared.stream()
                         .map(one ->
                                 new Copy(
-                                        name(one.erased(), names),
+                                        name(one.purged(), names),
                                         name(one.holder(), names),
                                         one.untilMs() == 0
                                                 ? null
@@ -59,8 +59,8 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
                 List.of());
     }
 
-    /** Returns the copies of one erased key. */
-    public CopyReport ofErased(String bucket, String key) {
+    /** Returns the copies of one purged key. */
+    public CopyReport ofPurged(String bucket, String key) {
         return new CopyReport(
                 copies.stream().filter(one -> one.purged().equals(bucket + "/" + key)).toList(),
                 List.of());
@@ -82,7 +82,7 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
     }
 
     /**
-     * Adds the buckets that an erasure does not reach. Their small objects are not among the
+     * Adds the buckets that a purge does not reach. Their small objects are not among the
      * copies.
      */
     CopyReport withRelatives(Metadata metadata, BucketRow bucket) {

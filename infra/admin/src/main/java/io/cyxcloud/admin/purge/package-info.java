@@ -1,4 +1,4 @@
-/** Admin endpoints that erase objects and follow their removal from the disks. */
+/** Admin endpoints that purge objects and follow their removal from the disks. */
 @NullMarked
 package io.cyxcloud.admin.purge;
 

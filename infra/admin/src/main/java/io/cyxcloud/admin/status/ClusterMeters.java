@@ -1,11 +1,11 @@
 package io.cyxcloud.admin.status;
 
 import io.cyxcloud.admin.status.core.ClusterStatus;
+import io.cyxcloud.admin.status.core.DiskStatus;
 import io.cyxcloud.admin.status.core.HealthVerdict;
-import io.cyxcloud.admin.status.core.NodeStatus;
 import io.cyxcloud.admin.status.core.RedundancySummary;
 import io.cyxcloud.events.integrity.AlertKind;
-import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.events.value.DiskHealth;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.runtime.metrics.MeterGroup;
 import io.cyxcloud.runtime.metrics.Metric;
@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterMeters {
     private final MultiGauge chunks;
-    private final MultiGauge nodes;
-    private final MultiGauge nodeUsed;
-    private final MultiGauge nodeCapacity;
+    private final MultiGauge disks;
+    private final MultiGauge diskUsed;
+    private final MultiGauge diskCapacity;
     private volatile HealthVerdict.State state = HealthVerdict.State.UNAVAILABLE;
     private volatile @Nullable ClusterStatus latest;
     private volatile Runnable scrapeListener = () -> {};
@@ -36,9 +36,9 @@ public final class ClusterMeters {
         group.beforeScrape(() -> scrapeListener.run());
         group.gauge(Metric.CLUSTER_STATE, () -> state.exitStatus());
         this.chunks = group.multiGauge(Metric.CLUSTER_CHUNKS);
-        this.nodes = group.multiGauge(Metric.CLUSTER_DISKS);
-        this.nodeUsed = group.multiGauge(Metric.CLUSTER_DISK_USED_BYTES);
-        this.nodeCapacity = group.multiGauge(Metric.CLUSTER_DISK_CAPACITY_BYTES);
+        this.disks = group.multiGauge(Metric.CLUSTER_DISKS);
+        this.diskUsed = group.multiGauge(Metric.CLUSTER_DISK_USED_BYTES);
+        this.diskCapacity = group.multiGauge(Metric.CLUSTER_DISK_CAPACITY_BYTES);
         for (AlertKind kind : AlertKind.values()) {
             group.gauge(Metric.CLUSTER_ALERTS, () -> alertCount(kind), kind);
         }
@@ -46,13 +46,13 @@ public final class ClusterMeters {
                 group,
                 Metric.CLUSTER_PURGES_PENDING,
                 status ->
-                        status.erasures() == null
+                        status.purges() == null
                                 ? Double.NaN
-                                : (double) status.erasures().count());
+                                : (double) status.purges().count());
         gauge(
                 group,
                 Metric.CLUSTER_PURGE_AGE_SECONDS,
-                status -> status.erasures() == null ? Double.NaN : status.erasures().ageMs() / 1e3);
+                status -> status.purges() == null ? Double.NaN : status.purges().ageMs() / 1e3);
         gauge(
                 group,
                 Metric.CLUSTER_REENCODE_PENDING_BYTES,
@@ -89,15 +89,15 @@ public final class ClusterMeters {
         RedundancySummary redundancy = status.redundancy();
         chunks.register(redundancy == null ? List.of() : rows(redundancy), true);
         List<Row<?>> health = new ArrayList<>();
-        for (NodeHealth one : NodeHealth.values()) {
-            long count = status.nodes().stream().filter(n -> n.info().health() == one).count();
+        for (DiskHealth one : DiskHealth.values()) {
+            long count = status.disks().stream().filter(n -> n.info().health() == one).count();
             health.add(Row.of(Metric.CLUSTER_DISKS.tags(one), count));
         }
-        nodes.register(health, true);
-        nodeUsed.register(
-                nodeRows(Metric.CLUSTER_DISK_USED_BYTES, status, NodeStatus::usedBytes), true);
-        nodeCapacity.register(
-                nodeRows(Metric.CLUSTER_DISK_CAPACITY_BYTES, status, NodeStatus::capacityBytes),
+        disks.register(health, true);
+        diskUsed.register(
+                diskRows(Metric.CLUSTER_DISK_USED_BYTES, status, DiskStatus::usedBytes), true);
+        diskCapacity.register(
+                diskRows(Metric.CLUSTER_DISK_CAPACITY_BYTES, status, DiskStatus::capacityBytes),
                 true);
     }
 
@@ -105,7 +105,7 @@ public final class ClusterMeters {
     public void clear() {
         latest = null;
         state = HealthVerdict.State.UNAVAILABLE;
-        for (MultiGauge table : List.of(chunks, nodes, nodeUsed, nodeCapacity)) {
+        for (MultiGauge table : List.of(chunks, disks, diskUsed, diskCapacity)) {
             table.register(List.of(), true);
         }
     }
@@ -126,12 +126,12 @@ public final class ClusterMeters {
                 });
     }
 
-    private static List<Row<?>> nodeRows(
-            Metric metric, ClusterStatus status, ToDoubleFunction<NodeStatus> value) {
-        return status.nodes().stream()
-                .filter(node -> node.heartbeat() != null)
-                .<Row<?>>map(node ->
-                        Row.of(metric.tags(node.info().id().value()), value.applyAsDouble(node)))
+    private static List<Row<?>> diskRows(
+            Metric metric, ClusterStatus status, ToDoubleFunction<DiskStatus> value) {
+        return status.disks().stream()
+                .filter(disk -> disk.heartbeat() != null)
+                .<Row<?>>map(disk ->
+                        Row.of(metric.tags(disk.info().id().value()), value.applyAsDouble(disk)))
                 .toList();
     }
 

@@ -5,20 +5,22 @@ import static io.cyxcloud.admin.status.StatusSource.await;
 import io.cyxcloud.admin.quarantine.QuarantineLog;
 import io.cyxcloud.admin.status.StatusSource.Connection;
 import io.cyxcloud.admin.status.core.ClusterStatus;
+import io.cyxcloud.admin.status.core.DiskSpace;
+import io.cyxcloud.admin.status.core.DiskStatus;
+import io.cyxcloud.admin.status.core.DisksFold;
 import io.cyxcloud.admin.status.core.HealthVerdict;
 import io.cyxcloud.admin.status.core.LogRates;
 import io.cyxcloud.admin.status.core.LogRedundancy;
-import io.cyxcloud.admin.status.core.NodeSpace;
-import io.cyxcloud.admin.status.core.NodeStatus;
-import io.cyxcloud.admin.status.core.NodesFold;
 import io.cyxcloud.admin.status.core.RedundancySummary;
 import io.cyxcloud.admin.status.core.RepairInFlight;
 import io.cyxcloud.admin.status.core.RepairsFold;
 import io.cyxcloud.admin.status.core.RolesFold;
 import io.cyxcloud.admin.status.core.StoredTotals;
 import io.cyxcloud.backup.checkpoint.CheckpointClient;
-import io.cyxcloud.backup.purge.core.PendingErasures;
+import io.cyxcloud.backup.purge.core.PendingPurges;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
+import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.disk.RoleReport;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.IntegrityEvent;
 import io.cyxcloud.events.integrity.IntegrityState;
@@ -26,8 +28,6 @@ import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RecordRates;
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.RoleReport;
 import io.cyxcloud.events.purge.PurgeEvent;
 import io.cyxcloud.events.purge.PurgeState;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
@@ -39,7 +39,7 @@ import io.cyxcloud.machine.log.BrokerDisks;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.query.ObjectCount;
-import io.cyxcloud.placement.client.ErasureClient;
+import io.cyxcloud.placement.client.PurgeClient;
 import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.context.CloseableStack;
@@ -56,9 +56,9 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
 /**
- * Reads the status of a cluster from outside. Nodes and repairs are folded from the last minutes of
+ * Reads the status of a cluster from outside. Disks and repairs are folded from the last minutes of
  * the log, and rates come from offsets. The metadata service counts chunks and objects, because
- * chunk health depends on the entire log. Memory grows with nodes and in-flight repairs only, and
+ * chunk health depends on the entire log. Memory grows with disks and in-flight repairs only, and
  * no state needs to survive a restart. The parts are read concurrently, and those that are late are
  * reported as unknown. Thread-safe.
  */
@@ -72,10 +72,10 @@ public final class ClusterStatusReader implements AutoCloseable {
     /** The oldest chunk count that stands in for one in progress, which can take a minute. */
     private static final long COUNT_AGE_MS_MAX = 600_000;
 
-    /** Ten heartbeats. A node that is silent for longer is shown with its cluster map data only. */
+    /** Ten heartbeats. A disk that is silent for longer is shown with its cluster map data only. */
     private static final Duration HEARTBEAT_LOOKBACK = Duration.ofSeconds(10);
 
-    /** After a start, nodes normally confirm their shards and roles report within this time. */
+    /** After a start, disks normally confirm their shards and roles report within this time. */
     private static final Duration CONFIRMATION_WAIT = RoleReport.PERIOD.plusMillis(500);
 
     private static final Duration CONFIRMATION_POLL = Duration.ofMillis(100);
@@ -87,7 +87,7 @@ public final class ClusterStatusReader implements AutoCloseable {
 
     private record Metadata(
             StateCounts counts,
-            ErasureClient erasures,
+            PurgeClient purgeClient,
             int chunkPartitions,
             int objectPartitions) {}
 
@@ -116,7 +116,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     private final long startedMs;
     private final Supplier<List<String>> findings;
     private final CloseableStack sources = new CloseableStack();
-    private final NodesFold nodes = new NodesFold();
+    private final DisksFold nodes = new DisksFold();
     private final StatusSource<ClusterMap> map;
     private final StatusSource<Folded> feed;
     private final StatusSource<List<Alert>> quarantine;
@@ -128,7 +128,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     private final StatusSource<List<Alert>> partitionAlerts;
     private final StatusSource<Count> chunks;
     private final StatusSource<StoredTotals> stored;
-    private final StatusSource<PendingErasures> erasures;
+    private final StatusSource<PendingPurges> pending;
 
     /**
      * Creates a reader, which connects on first use.
@@ -189,7 +189,7 @@ public final class ClusterStatusReader implements AutoCloseable {
         this.partitionAlerts = query(ClusterStatusReader::partitionAlerts);
         this.chunks = query(this::count);
         this.stored = query(ClusterStatusReader::stored);
-        this.erasures = query(this::pendingErasures);
+        this.pending = query(this::pendingPurges);
     }
 
     /** Returns the reader that a process's roles share. The first caller's arguments apply. */
@@ -220,7 +220,7 @@ public final class ClusterStatusReader implements AutoCloseable {
         var alertsRead = partitionAlerts.start();
         var chunksRead = chunks.start();
         var storedRead = stored.start();
-        var erasuresRead = erasures.start();
+        var purgesRead = pending.start();
 
         List<String> unknown = new ArrayList<>();
         for (Future<?> read : List.of(mapRead, feedRead, quarantineRead, checkpointsRead)) {
@@ -243,7 +243,7 @@ public final class ClusterStatusReader implements AutoCloseable {
             unknown.add("a metadata partition did not respond" + cause(alertsRead));
         }
         Optional<StoredTotals> totals = await(storedRead, queryEndNs);
-        Optional<PendingErasures> pending = await(erasuresRead, queryEndNs);
+        Optional<PendingPurges> pending = await(purgesRead, queryEndNs);
         Optional<LogRedundancy> logReplicas = await(replicasRead, endNs);
         LogRates perSecond = await(ratesRead, endNs).orElse(new LogRates(0, 0));
         await(disksRead, endNs).or(brokerDisks::last).ifPresent(alerts::addAll);
@@ -254,16 +254,16 @@ public final class ClusterStatusReader implements AutoCloseable {
 
         long nowMs = System.currentTimeMillis();
         long countAgeMs = count.map(one -> Math.max(0, nowMs - one.atMs())).orElse(0L);
-        NodeSpace.alert(nodes.map()).ifPresent(alerts::add);
+        DiskSpace.alert(nodes.map()).ifPresent(alerts::add);
         folded.integrity().alert().ifPresent(alerts::add);
         ofPartitions.ifPresent(alerts::addAll);
         alerts.addAll(log.alerts(nowMs));
         logReplicas.flatMap(LogRedundancy::alert).ifPresent(alerts::add);
-        pending.flatMap(PendingErasures::alert).ifPresent(alerts::add);
+        pending.flatMap(PendingPurges::alert).ifPresent(alerts::add);
         return new ClusterStatus(
                 nowMs,
                 nodes.map(),
-                nodes.nodes(countAgeMs),
+                nodes.disks(countAgeMs),
                 count.map(one -> RedundancySummary.of(one.chunks(), countAgeMs)).orElse(null),
                 totals.orElse(null),
                 pending.orElse(null),
@@ -284,7 +284,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     }
 
     private void awaitConfirmations(long endNs) throws InterruptedException {
-        while ((nodes.nodes().stream().anyMatch(NodeStatus::isUnchecked)
+        while ((nodes.disks().stream().anyMatch(DiskStatus::isUnchecked)
                         || !roles().equals(HealthVerdict.HEALTHY))
                 && endNs - System.nanoTime() > CONFIRMATION_POLL.toNanos()) {
             Thread.sleep(CONFIRMATION_POLL);
@@ -338,7 +338,7 @@ public final class ClusterStatusReader implements AutoCloseable {
                         Map.of(
                                 Topics.LOG_INTEGRITY,
                                 0L,
-                                Topics.ERASURES,
+                                Topics.PURGES,
                                 0L,
                                 Topics.HEARTBEATS,
                                 heartbeatsMs,
@@ -360,7 +360,7 @@ public final class ClusterStatusReader implements AutoCloseable {
         private PurgeState purges = PurgeState.INITIAL;
 
         Folded read(EventFeed events) throws ExecutionException, InterruptedException {
-            var _ = map.start().get(); // heartbeats count only for the nodes in the map
+            var _ = map.start().get(); // heartbeats count only for the disks in the map
             long startMs = System.currentTimeMillis();
             events.drain(this::accept);
             long nowMs = System.currentTimeMillis();
@@ -399,7 +399,7 @@ public final class ClusterStatusReader implements AutoCloseable {
             var opened =
                     new Metadata(
                             clients.add(ProcessContext.stateCounts(config, patience)),
-                            clients.add(ProcessContext.erasures(config, patience)),
+                            clients.add(ProcessContext.purges(config, patience)),
                             chunkPartitions,
                             objectPartitions);
             return new Connection<>(() -> opened, clients::close);
@@ -425,7 +425,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     private Count count(Metadata from) throws ExecutionException, InterruptedException {
         ClusterMap layout = map.start().get();
         long startMs = System.currentTimeMillis();
-        var counted = from.counts().chunks(from.chunkPartitions(), layout.nodes());
+        var counted = from.counts().chunks(from.chunkPartitions(), layout.disks());
         long atMs = Math.min(startMs, System.currentTimeMillis() - counted.ageMs());
         return new Count(counted.counts(), atMs, layout.epoch());
     }
@@ -443,11 +443,11 @@ public final class ClusterStatusReader implements AutoCloseable {
                 counted.stream().mapToLong(ObjectCount::sizeBytes).sum());
     }
 
-    private PendingErasures pendingErasures(Metadata from)
+    private PendingPurges pendingPurges(Metadata from)
             throws ExecutionException, InterruptedException {
         PurgeState purges = feed.start().get().purges();
-        return PendingErasures.of(
-                from.erasures().pending(from.objectPartitions(), 1, false),
+        return PendingPurges.of(
+                from.purgeClient().pending(from.objectPartitions(), 1, false),
                 purges,
                 config.history().purgeDeadline().toMillis(),
                 System.currentTimeMillis());

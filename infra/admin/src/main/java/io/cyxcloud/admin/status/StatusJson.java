@@ -5,16 +5,16 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.admin.status.core.ClusterStatus;
 import io.cyxcloud.admin.status.core.DiskAdvice;
+import io.cyxcloud.admin.status.core.DiskStatus;
 import io.cyxcloud.admin.status.core.HealthVerdict;
 import io.cyxcloud.admin.status.core.LogRedundancy;
-import io.cyxcloud.admin.status.core.NodeStatus;
 import io.cyxcloud.admin.status.core.RedundancySummary;
 import io.cyxcloud.admin.status.core.RepairInFlight;
 import io.cyxcloud.admin.status.core.Tolerance;
-import io.cyxcloud.backup.purge.core.PendingErasures;
+import io.cyxcloud.backup.purge.core.PendingPurges;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.integrity.Alert;
-import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.selection.core.Protection;
 import io.cyxcloud.placement.selection.core.StoredSchemes;
@@ -34,7 +34,7 @@ public final class StatusJson {
         ObjectNode json = of(status.verdict());
         json.put("atMs", status.atMs());
         json.put("epoch", status.map().epoch());
-        json.set("disks", of(status.nodes()));
+        json.set("disks", of(status.disks()));
         json.putObject("capacity")
                 .put("usedBytes", status.usedBytes())
                 .put("totalBytes", status.capacityBytes());
@@ -58,17 +58,17 @@ public final class StatusJson {
                     .put("objects", status.stored().objectCount())
                     .put("bytes", status.stored().sizeBytes());
         }
-        PendingErasures erasures = status.erasures();
-        if (erasures == null) {
+        PendingPurges purges = status.purges();
+        if (purges == null) {
             json.putNull("purges");
         } else {
             ArrayNode removed =
                     json.putObject("purges")
-                            .put("pending", erasures.count())
-                            .put("oldestAgeMs", erasures.ageMs())
-                            .put("waitingFor", erasures.count() == 0 ? "" : erasures.cause())
+                            .put("pending", purges.count())
+                            .put("oldestAgeMs", purges.ageMs())
+                            .put("waitingFor", purges.count() == 0 ? "" : purges.cause())
                             .putArray("removedMachines");
-            erasures.removedMachines(status.map()).forEach(removed::add);
+            purges.removedMachines(status.map()).forEach(removed::add);
         }
         ArrayNode alerts = json.putArray("alerts");
         for (Alert alert : status.alerts()) {
@@ -102,10 +102,10 @@ public final class StatusJson {
                 .put("failure", log.failure());
     }
 
-    /** Renders one object per node. */
-    public static ArrayNode of(List<NodeStatus> nodes) {
+    /** Renders one object per disk. */
+    public static ArrayNode of(List<DiskStatus> disks) {
         ArrayNode json = JSON.arrayNode();
-        nodes.forEach(node -> json.add(node(node)));
+        disks.forEach(disk -> json.add(disk(disk)));
         return json;
     }
 
@@ -138,22 +138,22 @@ public final class StatusJson {
         return json;
     }
 
-    private static ObjectNode node(NodeStatus node) {
+    private static ObjectNode disk(DiskStatus disk) {
         ObjectNode json = JSON.objectNode();
-        json.put("id", node.info().id().value())
-                .put("datacenter", node.info().location().datacenter())
-                .put("rack", node.info().location().rack())
-                .put("machine", node.info().location().machine())
-                .put("endpoint", node.info().endpoint().toString())
-                .put("health", node.info().health().name().toLowerCase(Locale.ROOT))
-                .put("capacityBytes", node.capacityBytes())
-                .put("usedBytes", node.usedBytes())
-                .put("lastHeartbeatMs", node.lastHeartbeatMs())
-                .put("problem", node.problem());
-        if (node.info().adminState() != null) {
-            json.put("adminState", node.info().adminState().kind().name().toLowerCase(Locale.ROOT));
+        json.put("id", disk.info().id().value())
+                .put("datacenter", disk.info().location().datacenter())
+                .put("rack", disk.info().location().rack())
+                .put("machine", disk.info().location().machine())
+                .put("endpoint", disk.info().endpoint().toString())
+                .put("health", disk.info().health().name().toLowerCase(Locale.ROOT))
+                .put("capacityBytes", disk.capacityBytes())
+                .put("usedBytes", disk.usedBytes())
+                .put("lastHeartbeatMs", disk.lastHeartbeatMs())
+                .put("problem", disk.problem());
+        if (disk.info().adminState() != null) {
+            json.put("adminState", disk.info().adminState().kind().name().toLowerCase(Locale.ROOT));
         }
-        Heartbeat heartbeat = node.heartbeat();
+        Heartbeat heartbeat = disk.heartbeat();
         if (heartbeat != null) {
             json.put("requestsInFlight", heartbeat.requestsInFlight())
                     .put("readP99Us", heartbeat.readP99Us())
@@ -169,7 +169,7 @@ public final class StatusJson {
     private static ObjectNode protection(ClusterStatus status) {
         Protection protection = status.protection();
         ObjectNode json = JSON.objectNode();
-        json.put("scheme", status.nodes().isEmpty() ? null : protection.scheme())
+        json.put("scheme", status.disks().isEmpty() ? null : protection.scheme())
                 .put("rawBytes", protection.rawBytes())
                 .put("usableBytes", protection.usableBytes());
         for (Protection.Domains domains : Tolerance.of(status).domains()) {
@@ -179,8 +179,8 @@ public final class StatusJson {
                     .put("writesSurvive", domains.writesSurvive());
         }
         ArrayNode shared = json.putArray("sharedFileSystems");
-        for (List<String> nodes : protection.sharedFileSystems()) {
-            nodes.forEach(shared.addArray()::add);
+        for (List<String> disks : protection.sharedFileSystems()) {
+            disks.forEach(shared.addArray()::add);
         }
         status.summary().forEach(json.putArray("summary")::add);
         return json;
@@ -248,7 +248,7 @@ public final class StatusJson {
                     .forEach(target ->
                             targets.addObject()
                                     .put("shard", target.index())
-                                    .put("disk", target.node().value()));
+                                    .put("disk", target.disk().value()));
         }
         return json;
     }

@@ -2,12 +2,12 @@ package io.cyxcloud.admin.status;
 
 import io.cyxcloud.admin.status.core.ClusterStatus;
 import io.cyxcloud.admin.status.core.DiskAdvice;
+import io.cyxcloud.admin.status.core.DiskStatus;
 import io.cyxcloud.admin.status.core.HealthVerdict;
 import io.cyxcloud.admin.status.core.LogRedundancy;
-import io.cyxcloud.admin.status.core.NodeStatus;
 import io.cyxcloud.admin.status.core.RedundancySummary;
-import io.cyxcloud.backup.purge.core.PendingErasures;
-import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.backup.purge.core.PendingPurges;
+import io.cyxcloud.events.value.DiskHealth;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.selection.core.StoredSchemes;
 import java.util.Comparator;
@@ -22,17 +22,17 @@ import java.util.stream.Collectors;
 /** Formats a cluster's status as one screen of text. Pure. */
 public final class StatusReport {
     private static final int BAR_WIDTH = 30;
-    private static final int NODES_SHOWN_MAX = 10;
+    private static final int DISKS_SHOWN_MAX = 10;
     private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
 
     private StatusReport() {}
 
     public static String text(ClusterStatus status) {
         StringBuilder out = new StringBuilder(text(status.verdict()));
-        if (status.isStale() && status.nodes().isEmpty()) {
+        if (status.isStale() && status.disks().isEmpty()) {
             return out.toString();
         }
-        nodes(out, status.isStale() ? "last known" : "disks", status.nodes());
+        disks(out, status.isStale() ? "last known" : "disks", status.disks());
         List<String> protection = status.summary();
         for (int i = 0; i < protection.size(); i++) {
             line(out, i == 0 ? "protection" : "", protection.get(i));
@@ -42,7 +42,7 @@ public final class StatusReport {
         if (redundancy != null) {
             redundancy(out, redundancy);
         }
-        scrub(out, status.nodes());
+        scrub(out, status.disks());
         reencoding(out, status.storedSchemes());
         capacity(out, status);
         if (status.stored() != null) {
@@ -56,20 +56,20 @@ public final class StatusReport {
                             status.stored().bucketCount(),
                             size(status.stored().sizeBytes())));
         }
-        PendingErasures erasures = status.erasures();
-        if (erasures != null && erasures.count() > 0) {
+        PendingPurges purges = status.purges();
+        if (purges != null && purges.count() > 0) {
             line(
                     out,
                     "purges",
                     String.format(
                             Locale.ROOT,
                             "%,d pending, the oldest for %,d min; waiting for %s",
-                            erasures.count(),
-                            erasures.ageMs() / 60_000,
-                            erasures.cause()));
+                            purges.count(),
+                            purges.ageMs() / 60_000,
+                            purges.cause()));
         }
-        if (erasures != null) {
-            for (String machine : erasures.removedMachines(status.map())) {
+        if (purges != null) {
+            for (String machine : purges.removedMachines(status.map())) {
                 line(
                         out,
                         "purges",
@@ -116,15 +116,15 @@ public final class StatusReport {
                 .collect(Collectors.joining("", verdict.state() + ": " + worst + "\n", ""));
     }
 
-    private static void nodes(StringBuilder out, String label, List<NodeStatus> nodes) {
-        Map<NodeHealth, Long> states = new TreeMap<>();
+    private static void disks(StringBuilder out, String label, List<DiskStatus> disks) {
+        Map<DiskHealth, Long> states = new TreeMap<>();
         Map<String, int[]> datacenters = new LinkedHashMap<>();
-        for (NodeStatus node : nodes) {
-            NodeHealth health = node.info().health();
+        for (DiskStatus disk : disks) {
+            DiskHealth health = disk.info().health();
             states.merge(health, 1L, Long::sum);
             int[] counts =
                     datacenters.computeIfAbsent(
-                            node.info().location().datacenter(), _ -> new int[2]);
+                            disk.info().location().datacenter(), _ -> new int[2]);
             counts[0] += health.isResponsive() ? 1 : 0;
             counts[1]++;
         }
@@ -134,7 +134,7 @@ public final class StatusReport {
                 String.format(
                         Locale.ROOT,
                         "%d: %s; responding: %s",
-                        nodes.size(),
+                        disks.size(),
                         states.entrySet().stream()
                                 .map(state -> state.getValue() + " " + lower(state.getKey()))
                                 .collect(Collectors.joining(", ")),
@@ -142,36 +142,36 @@ public final class StatusReport {
                                 .map(p ->
                                         p.getKey() + " " + p.getValue()[0] + "/" + p.getValue()[1])
                                 .collect(Collectors.joining(", "))));
-        List<NodeStatus> unhealthy =
-                nodes.stream().filter(node -> node.info().health() != NodeHealth.HEALTHY).toList();
+        List<DiskStatus> unhealthy =
+                disks.stream().filter(disk -> disk.info().health() != DiskHealth.HEALTHY).toList();
         unhealthy.stream()
-                .limit(NODES_SHOWN_MAX)
-                .forEach(node ->
+                .limit(DISKS_SHOWN_MAX)
+                .forEach(disk ->
                         line(
                                 out,
                                 "",
                                 String.format(
                                         Locale.ROOT,
                                         "%s %s %s%s",
-                                        node.info().id(),
-                                        lower(node.info().health()),
-                                        node.info().location(),
-                                        node.problem().isEmpty() ? "" : ": " + node.problem())));
-        if (unhealthy.size() > NODES_SHOWN_MAX) {
+                                        disk.info().id(),
+                                        lower(disk.info().health()),
+                                        disk.info().location(),
+                                        disk.problem().isEmpty() ? "" : ": " + disk.problem())));
+        if (unhealthy.size() > DISKS_SHOWN_MAX) {
             line(
                     out,
                     "",
                     "and "
-                            + (unhealthy.size() - NODES_SHOWN_MAX)
+                            + (unhealthy.size() - DISKS_SHOWN_MAX)
                             + " more that are not healthy; status --json lists all disks");
         }
     }
 
     /** Omits the disks that are down, or are checking their shards after a start or damage. */
-    private static void scrub(StringBuilder out, List<NodeStatus> nodes) {
+    private static void scrub(StringBuilder out, List<DiskStatus> disks) {
         IntSummaryStatistics percent =
-                nodes.stream()
-                        .flatMapToInt(node -> node.scrubPermille().stream())
+                disks.stream()
+                        .flatMapToInt(disk -> disk.scrubPermille().stream())
                         .map(permille -> permille / 10)
                         .summaryStatistics();
         if (percent.getCount() > 0) {
@@ -243,14 +243,14 @@ public final class StatusReport {
 
     private static void capacity(StringBuilder out, ClusterStatus status) {
         String fullest =
-                status.nodes().stream()
-                        .max(Comparator.comparingDouble(NodeStatus::usedFraction))
-                        .map(node ->
+                status.disks().stream()
+                        .max(Comparator.comparingDouble(DiskStatus::usedFraction))
+                        .map(disk ->
                                 String.format(
                                         Locale.ROOT,
                                         "; the fullest disk is %s with %.1f %%",
-                                        node.info().id(),
-                                        100 * node.usedFraction()))
+                                        disk.info().id(),
+                                        100 * disk.usedFraction()))
                         .orElse("");
         line(
                 out,
@@ -265,7 +265,7 @@ public final class StatusReport {
                         fullest));
     }
 
-    private static String lower(NodeHealth health) {
+    private static String lower(DiskHealth health) {
         return health.name().toLowerCase(Locale.ROOT);
     }
 

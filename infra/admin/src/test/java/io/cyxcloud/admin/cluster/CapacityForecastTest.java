@@ -15,7 +15,7 @@ class CapacityForecastTest {
     }
 
     @Test
-    void ignoresASampleThatLacksANode() {
+    void ignoresASampleThatLacksADisk() {
         assertThat(daily(100, 110, 20, 130, 140, 150).daysLeft()).isEqualTo(100);
     }
 

@@ -3,11 +3,11 @@ package io.cyxcloud.admin.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.runtime.json.EventJson;
 import java.util.Comparator;
@@ -15,19 +15,19 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ClassTableTest {
-    /** Returns a map with the nodes spread over the datacenters, one node per rack. */
-    private static ClusterMap map(int nodes, int datacenters) {
+    /** Returns a map with the disks spread over the datacenters, one disk per rack. */
+    private static ClusterMap map(int disks, int datacenters) {
         return new ClusterMap(
                 1,
-                IntStream.range(0, nodes)
+                IntStream.range(0, disks)
                         .mapToObj(n ->
-                                new NodeInfo(
-                                        new NodeId("n" + n),
-                                        new NodeLocation("dc" + n % datacenters, "r" + n),
-                                        new NodeEndpoint("h", 1 + n),
+                                new DiskInfo(
+                                        new DiskId("n" + n),
+                                        new DiskLocation("dc" + n % datacenters, "r" + n),
+                                        new DiskEndpoint("h", 1 + n),
                                         100,
-                                        NodeHealth.HEALTHY))
-                        .sorted(Comparator.comparing(NodeInfo::id))
+                                        DiskHealth.HEALTHY))
+                        .sorted(Comparator.comparing(DiskInfo::id))
                         .toList());
     }
 

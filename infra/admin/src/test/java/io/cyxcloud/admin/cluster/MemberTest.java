@@ -2,7 +2,7 @@ package io.cyxcloud.admin.cluster;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.machine.core.CurrentLog;
 import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.DiskState;
@@ -31,7 +31,7 @@ class MemberTest {
                 draining.withMachine(
                         2, one -> one.withDisk(1, disk -> disk.withLogSlot(DiskEntry.NO_LOG_SLOT)));
         Member.find(moved, "m2").checkDrained(_ -> true);
-        assertThatThrownBy(() -> Member.find(moved, "m2").checkDrained(new NodeId("m2-d1")::equals))
+        assertThatThrownBy(() -> Member.find(moved, "m2").checkDrained(new DiskId("m2-d1")::equals))
                 .hasMessageContaining("not drained");
     }
 

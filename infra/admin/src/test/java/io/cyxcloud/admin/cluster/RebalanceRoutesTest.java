@@ -2,13 +2,13 @@ package io.cyxcloud.admin.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.repair.core.balance.ClusterBalance;
 import io.cyxcloud.repair.core.pace.ReadLatencyThrottler;
 import io.cyxcloud.repair.core.pace.ThrottleLimits;
@@ -17,11 +17,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RebalanceRoutesTest {
-    private static NodeInfo node(String id, NodeHealth health) {
-        return new NodeInfo(
-                new NodeId(id),
-                new NodeLocation("dc1", "r1"),
-                new NodeEndpoint("localhost", 1),
+    private static DiskInfo disk(String id, DiskHealth health) {
+        return new DiskInfo(
+                new DiskId(id),
+                new DiskLocation("dc1", "r1"),
+                new DiskEndpoint("localhost", 1),
                 1_000,
                 health);
     }
@@ -39,9 +39,9 @@ class RebalanceRoutesTest {
 
     private static Heartbeat heartbeat(long gatewayReadP99Us) {
         return new Heartbeat(
-                new NodeId("n1"),
-                new NodeLocation("dc1", "r1"),
-                new NodeEndpoint("localhost", 1),
+                new DiskId("n1"),
+                new DiskLocation("dc1", "r1"),
+                new DiskEndpoint("localhost", 1),
                 1_000,
                 0,
                 0,
@@ -63,21 +63,21 @@ class RebalanceRoutesTest {
     }
 
     @Test
-    void statusShowsUtilizationOfWritableNodes() {
+    void statusShowsUtilizationOfWritableDisks() {
         ClusterMap map =
                 new ClusterMap(
                         1,
                         List.of(
-                                node("n1", NodeHealth.HEALTHY),
-                                node("n2", NodeHealth.HEALTHY),
-                                node("n3", NodeHealth.DRAINING)));
+                                disk("n1", DiskHealth.HEALTHY),
+                                disk("n2", DiskHealth.HEALTHY),
+                                disk("n3", DiskHealth.DRAINING)));
         ClusterBalance balance =
                 ClusterBalance.of(
                         map,
                         Map.of(
-                                new NodeId("n1"), 300L,
-                                new NodeId("n2"), 100L,
-                                new NodeId("n3"), 900L));
+                                new DiskId("n1"), 300L,
+                                new DiskId("n2"), 100L,
+                                new DiskId("n3"), 900L));
         assertThat(RebalanceRoutes.report(true, balance))
                 .contains("is paused", "use 20.0 %", "up to 10.0 %")
                 .containsPattern("n1 +30.0 % +\\+10.0")

@@ -4,7 +4,7 @@ import io.cyxcloud.events.settlement.SignedPayment;
 import io.cyxcloud.events.settlement.Transfer;
 import java.util.List;
 
-/** The payment system through which node operators are paid. */
+/** The payment system through which disk operators are paid. */
 public interface PaymentLedger {
     /** The final outcome of a payment. */
     sealed interface Outcome {

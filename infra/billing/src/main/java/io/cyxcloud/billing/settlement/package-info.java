@@ -1,4 +1,4 @@
-/** Pays node operators according to a day's statement. */
+/** Pays disk operators according to a day's statement. */
 @NullMarked
 package io.cyxcloud.billing.settlement;
 

@@ -2,16 +2,16 @@ package io.cyxcloud.billing.usage;
 
 import io.cyxcloud.billing.usage.core.BucketOwnership;
 import io.cyxcloud.billing.usage.core.DayRange;
-import io.cyxcloud.billing.usage.core.NodeAvailability;
+import io.cyxcloud.billing.usage.core.DiskAvailability;
 import io.cyxcloud.billing.usage.core.UsageFold;
 import io.cyxcloud.billing.usage.core.UsageStatement;
 import io.cyxcloud.events.bucket.BucketEvent;
+import io.cyxcloud.events.disk.DiskEvent;
 import io.cyxcloud.events.log.ArchiveUnavailableException;
 import io.cyxcloud.events.log.Baselines;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogGapException;
-import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topic.TopicRetention;
 import io.cyxcloud.events.topic.Topics;
@@ -51,7 +51,7 @@ public final class UsageLog {
         this.kafka = kafka;
     }
 
-    /** Returns the day of the first bucket or node event, or empty in a new cluster. */
+    /** Returns the day of the first bucket or disk event, or empty in a new cluster. */
     public Optional<Day> firstDay() {
         long[] firstMs = {Long.MAX_VALUE};
         EventFeed owners = owners();
@@ -139,19 +139,19 @@ public final class UsageLog {
                 }
             }
             BucketOwnership buckets = new BucketOwnership();
-            NodeAvailability nodes = new NodeAvailability();
+            DiskAvailability disks = new DiskAvailability();
             owners.drain(
                     ends,
                     entry -> {
                         switch (entry.value()) {
                             case BucketEvent event -> buckets.apply(event, entry.timestampMs());
-                            case NodeEvent event -> nodes.apply(event, entry.timestampMs());
+                            case DiskEvent event -> disks.apply(event, entry.timestampMs());
                             default ->
                                     throw new IllegalStateException(
                                             "unexpected topic " + entry.topic());
                         }
                     });
-            UsageFold fold = new UsageFold(days, buckets, nodes, sizes);
+            UsageFold fold = new UsageFold(days, buckets, disks, sizes);
             EventFeed.Sink sink = entry -> fold.apply(entry.value(), entry.timestampMs());
             uses.drainBaselines(baselines, sink);
             uses.drain(ends, sink);
@@ -173,7 +173,7 @@ public final class UsageLog {
     }
 
     private EventFeed owners() {
-        return new EventFeed(kafka, Map.of(Topics.BUCKET_EVENTS, 0L, Topics.NODE_EVENTS, 0L))
+        return new EventFeed(kafka, Map.of(Topics.BUCKET_EVENTS, 0L, Topics.DISK_EVENTS, 0L))
                 .requireComplete();
     }
 

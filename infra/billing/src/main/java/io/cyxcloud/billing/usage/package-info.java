@@ -1,4 +1,4 @@
-/** Computes daily usage statements for tenants and nodes from the log. */
+/** Computes daily usage statements for tenants and disks from the log. */
 @NullMarked
 package io.cyxcloud.billing.usage;
 

@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
 import software.sava.core.accounts.PublicKey;
 import software.sava.core.accounts.Signer;
 
-/** Pays node operators for one day of usage. */
+/** Pays disk operators for one day of usage. */
 @Command(
         name = "settle",
         description = "Pay disk operators for a closed day.",
@@ -176,7 +176,7 @@ public final class SettleCommand implements Callable<Integer> {
         }
     }
 
-    /** Reads the wallets file and checks that it covers every node in the statement. */
+    /** Reads the wallets file and checks that it covers every disk in the statement. */
     private Map<String, String> wallets(UsageStatement statement) throws IOException {
         Map<String, String> known = new HashMap<>();
         for (String line : Files.readAllLines(wallets)) {
@@ -193,7 +193,7 @@ public final class SettleCommand implements Callable<Integer> {
         List<String> unknown =
                 statement.lines().stream()
                         .filter(line ->
-                                line.kind() == AccountKind.NODE
+                                line.kind() == AccountKind.DISK
                                         && !known.containsKey(line.account()))
                         .map(line -> line.account())
                         .toList();

@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Reports the monthly usage of tenants and nodes. */
+/** Reports the monthly usage of tenants and disks. */
 @Command(
         name = "usage",
         description = "Show the monthly usage of tenants and disks.",
@@ -65,7 +65,7 @@ public final class UsageCommand implements Callable<Integer> {
                 names = "--disk",
                 paramLabel = "DISK",
                 description = "Show only this disk's usage, by day.")
-        private @Nullable String node;
+        private @Nullable String disk;
     }
 
     @ArgGroup private @Nullable AccountFilter account;
@@ -140,9 +140,9 @@ public final class UsageCommand implements Callable<Integer> {
         if (account == null) {
             return _ -> true;
         }
-        String node = account.node;
-        if (node != null) {
-            return usage -> usage.kind() == AccountKind.NODE && usage.account().equals(node);
+        String disk = account.disk;
+        if (disk != null) {
+            return usage -> usage.kind() == AccountKind.DISK && usage.account().equals(disk);
         }
         String tenant = account.tenant;
         return usage ->

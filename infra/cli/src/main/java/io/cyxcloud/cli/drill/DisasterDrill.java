@@ -2,7 +2,7 @@ package io.cyxcloud.cli.drill;
 
 import io.cyxcloud.backup.checkpoint.CheckpointClient;
 import io.cyxcloud.backup.checkpoint.ExportSession;
-import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.Checkpoints;
 import io.cyxcloud.backup.format.LogBackup;
@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes objects through S3, truncates the log, destroys the brokers and all state stores, and
- * recovers the cluster from the nodes' disks or from an export. Blocking; not thread-safe.
+ * recovers the cluster from the disks or from an export. Blocking; not thread-safe.
  */
 public final class DisasterDrill {
     private static final String BUCKET = "drill";
@@ -146,7 +146,7 @@ public final class DisasterDrill {
         long restoredMs;
         List<PartitionDigest> digests;
         try (Machine machine = open();
-                NodeBackup disks =
+                DiskBackup disks =
                         LogRecovery.backupOn(
                                 machine.operatorConfig().load(), disks(), false, progress)) {
             CyxConfig config = machine.operatorConfig().load();
@@ -205,7 +205,7 @@ public final class DisasterDrill {
         objects.write(bucket, "second", objectCount - objectCount / 2);
         ReplayEnd end;
         List<PartitionDigest> digests;
-        try (NodeBackup nodes = NodeBackup.ofCluster(config);
+        try (DiskBackup nodes = DiskBackup.ofCluster(config);
                 ExportSession session =
                         new ExportSession(
                                 kafka,
@@ -270,7 +270,7 @@ public final class DisasterDrill {
         }
     }
 
-    /** Recovers the objects from the nodes' disks without any broker. */
+    /** Recovers the objects from the disks without any broker. */
     private DrillReport.Salvaged salvage(DrillObjects written)
             throws IOException, InterruptedException {
         Path directory = scratch.resolve("salvaged");
@@ -306,7 +306,7 @@ public final class DisasterDrill {
     }
 
     private List<PartitionDigest> replay(
-            CyxConfig config, NodeBackup backup, ReplayEnd end, String name)
+            CyxConfig config, DiskBackup backup, ReplayEnd end, String name)
             throws IOException, InterruptedException {
         return new Replay(
                         BrokerLink.access(config.kafka()),

@@ -32,7 +32,7 @@ public record DrillReport(
         long importMs,
         long startMs) {
     /**
-     * The result of salvaging objects from the nodes' disks alone.
+     * The result of salvaging objects from the disks alone.
      *
      * @param objectCount the objects that were looked for
      * @param wrong keys of objects that were not recovered intact

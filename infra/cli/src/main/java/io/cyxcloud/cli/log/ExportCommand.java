@@ -1,7 +1,7 @@
 package io.cyxcloud.cli.log;
 
 import io.cyxcloud.backup.checkpoint.ExportSession;
-import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.cli.options.BrokerOptions;
@@ -74,7 +74,7 @@ public final class ExportCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         CyxConfig config = broker.awaitCluster("log");
         BackupStore target = ArchiveLocation.open(location, config);
-        try (NodeBackup cluster = NodeBackup.ofCluster(config)) {
+        try (DiskBackup cluster = DiskBackup.ofCluster(config)) {
             do {
                 try {
                     export(config, cluster, target);

@@ -1,6 +1,6 @@
 package io.cyxcloud.cli.log;
 
-import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.format.Checkpoints;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.cli.options.TimestampArgument;
@@ -81,7 +81,7 @@ public final class ReplayCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
         List<PartitionDigest> digests;
-        try (NodeBackup backup = NodeBackup.ofCluster(config)) {
+        try (DiskBackup backup = DiskBackup.ofCluster(config)) {
             Replay replay =
                     new Replay(
                             BrokerLink.access(config.kafka()),

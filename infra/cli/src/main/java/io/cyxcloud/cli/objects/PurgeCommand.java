@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Permanently erases an object, including its history. */
+/** Permanently purges an object, including its history. */
 @Command(
         name = "purge",
         description = "Delete an object for good, including its history.",
@@ -75,7 +75,7 @@ public final class PurgeCommand implements Callable<Integer> {
                     "Return when no disk holds the object, except for bytes that a copy shares.")
     private boolean waits;
 
-    @Mixin private ErasureWait waiting;
+    @Mixin private PurgeWait waiting;
 
     @Option(names = "--yes", description = "Do not prompt for confirmation.")
     private boolean yes;
@@ -83,7 +83,7 @@ public final class PurgeCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
-    private record Erased(
+    private record Purged(
             String bucket,
             String key,
             @Nullable String versionId,
@@ -97,7 +97,7 @@ public final class PurgeCommand implements Callable<Integer> {
                         + " of %s in %s".formatted(key, bucket);
         try (AdminClient client = admin.open("object")) {
             if (waits) {
-                // A caller who may not follow erasures must learn that before anything is erased.
+                // A caller who may not follow purges must learn that before anything is purged.
                 var _ = client.call(PurgeApi.COMPLETION, PurgeApi.Ticket.NOW);
             }
             if (!yes && !Terminal.confirm("This cannot be undone. Purge " + target)) {
@@ -111,7 +111,7 @@ public final class PurgeCommand implements Callable<Integer> {
             if (waits) {
                 status = waiting.await(client, spec.commandLine().getErr());
                 // The copies may have changed during the wait.
-                copies = client.call(PurgeApi.COPIES, None.VALUE).ofErased(bucket, key);
+                copies = client.call(PurgeApi.COPIES, None.VALUE).ofPurged(bucket, key);
             }
             print(target, waits && status == 0, copies);
             return status;
@@ -124,7 +124,7 @@ public final class PurgeCommand implements Callable<Integer> {
         if (json) {
             out.println(
                     EventJson.render(
-                            new Erased(
+                            new Purged(
                                     bucket, key, version, isPurged && !isShared, report.copies())));
         } else if (isShared) {
             out.println("purged " + target + ", but copies share its bytes");

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Lists, awaits and hastens the erasures whose data may still be on a disk. */
+/** Lists, awaits and hastens the purges whose data may still be on a disk. */
 @Command(
         name = "purges",
         description = "List, hasten or wait for the purges that are not complete yet.",
@@ -29,7 +29,7 @@ public final class PurgesCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
     @Mixin private AdminOptions admin;
-    @Mixin private ErasureWait waiting;
+    @Mixin private PurgeWait waiting;
 
     @Option(
             names = "--now",

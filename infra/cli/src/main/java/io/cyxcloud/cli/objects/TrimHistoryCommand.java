@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
 public final class TrimHistoryCommand implements Callable<Integer> {
     private static final Duration POLL = Duration.ofSeconds(1);
 
-    /** Longer than a node needs to compact one segment, during which its usage does not fall. */
+    /** Longer than a disk needs to compact one segment, during which its usage does not fall. */
     private static final int IDLE_POLLS_MAX = 8;
 
     private static final double MIB = 1 << 20;
@@ -90,7 +90,7 @@ public final class TrimHistoryCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Prints progress until the nodes have stopped deleting and compacting. */
+    /** Prints progress until the disks have stopped deleting and compacting. */
     private void follow(AdminClient client, HistoryApi.Space before)
             throws IOException, InterruptedException {
         HistoryApi.Space last = before;

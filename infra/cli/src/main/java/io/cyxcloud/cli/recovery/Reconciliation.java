@@ -1,6 +1,6 @@
 package io.cyxcloud.cli.recovery;
 
-import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.reconcile.BackupLead;
 import io.cyxcloud.backup.reconcile.LogReconciliation;
 import io.cyxcloud.backup.reconcile.LostChanges;
@@ -75,13 +75,13 @@ record Reconciliation(
      */
     Optional<Result> run(Predicate<String> approval) throws IOException, InterruptedException {
         try (LogReconciliation reconciliation = new LogReconciliation(config.kafka(), progress);
-                NodeBackup backup = NodeBackup.ofCluster(config)) {
+                DiskBackup backup = DiskBackup.ofCluster(config)) {
             return reconcile(reconciliation, backup, approval);
         }
     }
 
     private Optional<Result> reconcile(
-            LogReconciliation reconciliation, NodeBackup backup, Predicate<String> approval)
+            LogReconciliation reconciliation, DiskBackup backup, Predicate<String> approval)
             throws IOException, InterruptedException {
         CyxConfig.Kafka kafka = config.kafka();
         IntegrityState state = reconciliation.state();

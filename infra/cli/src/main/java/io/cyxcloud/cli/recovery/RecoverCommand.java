@@ -1,14 +1,14 @@
 package io.cyxcloud.cli.recovery;
 
-import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.reconcile.LostChanges;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.log.LogUnavailableException;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.Roster;
@@ -214,10 +214,10 @@ public final class RecoverCommand implements Callable<Integer> {
                     var _ = broker.awaitBroker("recover");
                     return List.of();
                 };
-        try (NodeBackup backup =
+        try (DiskBackup backup =
                 nodes.isEmpty()
-                        ? NodeBackup.ofDisks(config, directories, dryRun, this::progress)
-                        : NodeBackup.ofNodes(config, endpoints())) {
+                        ? DiskBackup.ofDisks(config, directories, dryRun, this::progress)
+                        : DiskBackup.ofRunning(config, endpoints())) {
             if (restore(config, backup, List.of(), brokers)) {
                 progress(
                         "Next: delete the data directory of each repair role, and start all roles.");
@@ -300,14 +300,14 @@ public final class RecoverCommand implements Callable<Integer> {
         if (!dryRun) {
             LogRecovery.replayJournals(replicas);
         }
-        try (NodeBackup backup = LogRecovery.backupOn(config, disks, dryRun, this::progress)) {
+        try (DiskBackup backup = LogRecovery.backupOn(config, disks, dryRun, this::progress)) {
             return restore(config, backup, replicas, brokers);
         }
     }
 
     /** Returns false after a dry run. */
     private boolean restore(
-            CyxConfig config, NodeBackup onDisks, List<Path> replicas, Brokers brokers)
+            CyxConfig config, DiskBackup onDisks, List<Path> replicas, Brokers brokers)
             throws IOException, InterruptedException {
         LogRecovery recovery =
                 new LogRecovery(
@@ -348,7 +348,7 @@ public final class RecoverCommand implements Callable<Integer> {
         return true;
     }
 
-    private List<BackupStore> backups(CyxConfig config, NodeBackup onDisks) throws IOException {
+    private List<BackupStore> backups(CyxConfig config, DiskBackup onDisks) throws IOException {
         List<BackupStore> backups = new ArrayList<>();
         if (export != null) {
             backups.add(ArchiveLocation.open(export, config));
@@ -389,10 +389,10 @@ public final class RecoverCommand implements Callable<Integer> {
                 : loader.set("ingest.keyFile", keyFile.toString(), "--key-file");
     }
 
-    private Map<NodeId, NodeEndpoint> endpoints() {
-        Map<NodeId, NodeEndpoint> endpoints = new HashMap<>();
+    private Map<DiskId, DiskEndpoint> endpoints() {
+        Map<DiskId, DiskEndpoint> endpoints = new HashMap<>();
         try {
-            nodes.forEach((id, at) -> endpoints.put(new NodeId(id), NodeEndpoint.parse(at)));
+            nodes.forEach((id, at) -> endpoints.put(new DiskId(id), DiskEndpoint.parse(at)));
         } catch (IllegalArgumentException e) {
             throw new OperatorException("--disk: " + e.getMessage(), e);
         }

@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Recovers objects from node disks when the event log cannot be restored. */
+/** Recovers objects from the disks when the event log cannot be restored. */
 @Command(
         name = "salvage",
         description = "Recover objects from disks after the log is lost.",

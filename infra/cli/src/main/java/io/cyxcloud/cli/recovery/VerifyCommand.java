@@ -58,10 +58,10 @@ public final class VerifyCommand implements Callable<Integer> {
         VerifyReport report =
                 new VerifyReport(spec.commandLine().getOut(), spec.commandLine().getErr(), json);
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {});
-                ShardClient nodes = context.shardClient(config)) {
+                ShardClient disks = context.shardClient(config)) {
             Metadata metadata = context.metadata(config);
             Audit audit =
-                    new Audit(metadata, nodes, context.cluster()::map, deep, report::progress);
+                    new Audit(metadata, disks, context.cluster()::map, deep, report::progress);
             Audit.Result result = bucket == null ? audit.all() : audit.of(row(metadata, bucket));
             report.printResult(result);
             return result.findings().isEmpty() && result.complete() ? 0 : EXIT_DIFFERENCES;

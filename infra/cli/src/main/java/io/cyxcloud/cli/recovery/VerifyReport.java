@@ -3,7 +3,7 @@ package io.cyxcloud.cli.recovery;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.tools.audit.Audit;
 import io.cyxcloud.tools.audit.core.Finding;
 import io.cyxcloud.tools.audit.core.StreamUse;
@@ -74,9 +74,9 @@ final class VerifyReport {
                 line.append('/').append(finding.index());
             }
         }
-        NodeId node = finding.node();
-        if (node != null) {
-            line.append(" on ").append(node);
+        DiskId disk = finding.disk();
+        if (disk != null) {
+            line.append(" on ").append(disk);
         }
         StreamUse use = finding.use();
         if (use != null) {
@@ -96,9 +96,9 @@ final class VerifyReport {
                 line.put("shard", finding.index());
             }
         }
-        NodeId node = finding.node();
-        if (node != null) {
-            line.put("disk", node.value());
+        DiskId disk = finding.disk();
+        if (disk != null) {
+            line.put("disk", disk.value());
         }
         StreamUse use = finding.use();
         if (use != null) {

@@ -24,8 +24,8 @@ function details(event, summary) {
 }
 
 function gist(value) {
-  const {bucketName, key, name, user, node, call} = value;
-  const known = [bucketName, key, name, user, node, call?.principal, call?.operation].filter(
+  const {bucketName, key, name, user, disk, call} = value;
+  const known = [bucketName, key, name, user, disk, call?.principal, call?.operation].filter(
     part => part && typeof part === 'string',
   );
   return known.join(' · ') || 'Details';

@@ -66,18 +66,18 @@ class ConsoleRulesTest {
     void filterMatchesTopicsAndExactValues() throws Exception {
         JsonNode event =
                 Json.MAPPER.readTree(
-                        "{\"shard\":{\"chunk\":7},\"node\":\"dc1-n1\",\"all\":[\"x\"]}");
+                        "{\"shard\":{\"chunk\":7},\"disk\":\"dc1-n1\",\"all\":[\"x\"]}");
         assertThat(filter(Set.of(Set.of("dc1-n1"))).matches(event)).isTrue();
         assertThat(filter(Set.of(Set.of("dc1-n"))).matches(event)).isFalse();
         assertThat(filter(Set.of(Set.of("none", "x"))).matches(event)).isTrue();
         assertThat(filter(Set.of(Set.of("x"), Set.of("y"))).matches(event)).isFalse();
         assertThat(filter(Set.of()).matches(event)).isTrue();
-        assertThat(filter(Set.of()).includesTopic("cyx.node-events")).isTrue();
+        assertThat(filter(Set.of()).includesTopic("cyx.disk-events")).isTrue();
         assertThat(filter(Set.of()).includesTopic("cyx.heartbeats")).isFalse();
         assertThat(filter(Set.of()).includesTopic("cyx.access-log")).isFalse();
         EventFilter heartbeats = new EventFilter(Set.of("cyx.heartbeats"), Set.of());
         assertThat(heartbeats.includesTopic("cyx.heartbeats")).isTrue();
-        assertThat(heartbeats.includesTopic("cyx.node-events")).isFalse();
+        assertThat(heartbeats.includesTopic("cyx.disk-events")).isFalse();
     }
 
     private static EventFilter filter(Set<Set<String>> terms) {

@@ -311,11 +311,11 @@ class ConsoleServerTest {
     @Test
     void streamsEvents() throws Exception {
         try (InputStream events = stream()) {
-            listeners.getFirst().onEvent("{\"type\":\"NodeFailed\"}");
+            listeners.getFirst().onEvent("{\"type\":\"DiskFailed\"}");
             BufferedReader lines =
                     new BufferedReader(new InputStreamReader(events, StandardCharsets.UTF_8));
             assertThat(lines.lines().filter(line -> line.startsWith("data: ")).findFirst())
-                    .contains("data: {\"type\":\"NodeFailed\"}");
+                    .contains("data: {\"type\":\"DiskFailed\"}");
         }
         Awaitility.await().atMost(TestConsole.SOON).until(listeners::isEmpty);
     }

@@ -119,7 +119,7 @@ class ArchitectureTest {
                 ArchitectureRule.pure("io.cyxcloud.events.bucket.."),
                 ArchitectureRule.pure("io.cyxcloud.events.chunk.."),
                 ArchitectureRule.pure("io.cyxcloud.events.integrity.."),
-                ArchitectureRule.pure("io.cyxcloud.events.node.."),
+                ArchitectureRule.pure("io.cyxcloud.events.disk.."),
                 ArchitectureRule.pure("io.cyxcloud.events.repair.."),
                 ArchitectureRule.pure("io.cyxcloud.shardstore.hash.."),
                 ArchitectureRule.pure("io.cyxcloud..core.."));

@@ -30,7 +30,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.testkit.cluster.SharedBroker;
@@ -58,7 +58,7 @@ import picocli.CommandLine;
 import software.sava.core.accounts.Signer;
 
 /**
- * Closes two days exactly once, recomputes their statements, and pays one node's day exactly once.
+ * Closes two days exactly once, recomputes their statements, and pays one disk's day exactly once.
  */
 @ExtendWith(SharedBroker.class)
 class SettlementIT {
@@ -69,7 +69,7 @@ class SettlementIT {
 
     private static final UUID ID = new UUID(1, 1);
 
-    private static final NodeId NODE = new NodeId("metered");
+    private static final DiskId DISK = new DiskId("metered");
 
     /** One lamport per byte-hour. */
     private static final BigDecimal GIB_HOUR = BigDecimal.valueOf(1L << 30);
@@ -87,12 +87,12 @@ class SettlementIT {
 
     @Test
     void daysAreClosedAndPaidOnce() throws Exception {
-        assertPaidOnce(closeDays(), NODE.value(), 10_000);
+        assertPaidOnce(closeDays(), DISK.value(), 10_000);
     }
 
     /**
      * Closes two days of a log without buckets and returns the first day's statement, in which a
-     * node has 10,000 byte-hours.
+     * disk has 10,000 byte-hours.
      */
     private UsageStatement closeDays() throws Exception {
         UsageStatements statements = new UsageStatements(kafka);
@@ -112,8 +112,8 @@ class SettlementIT {
                     statements.close(statements.due(nowMs).orElseThrow(), nowMs);
             assertThat(closed)
                     .containsExactly(
-                            new UsageStatement(FIRST, List.of(tenant(), node(10 * 1_000))),
-                            new UsageStatement(FIRST.plus(1), List.of(node(24 * 1_000))));
+                            new UsageStatement(FIRST, List.of(tenant(), disk(10 * 1_000))),
+                            new UsageStatement(FIRST.plus(1), List.of(disk(24 * 1_000))));
             assertThat(statements.due(nowMs)).isEmpty();
             // This record arrives after its day was closed.
             write(log, Topics.SHARD_EVENTS, 15, stored(2));
@@ -127,10 +127,10 @@ class SettlementIT {
     }
 
     /** Pays a day in several runs that share the log as their journal. */
-    private void assertPaidOnce(UsageStatement statement, String node, long byteHours)
+    private void assertPaidOnce(UsageStatement statement, String disk, long byteHours)
             throws Exception {
         Path wallets = directory.resolve("wallets");
-        Files.writeString(wallets, node + " " + wallet + "\n");
+        Files.writeString(wallets, disk + " " + wallet + "\n");
         assertThat(settle(statement, wallets))
                 .contains(wallet, "%,d lamports".formatted(byteHours), "not paid");
         TestChain chain = new TestChain(new Random(1), () -> {});
@@ -138,7 +138,7 @@ class SettlementIT {
             Tariff tariff = new Tariff(GIB_HOUR.multiply(BigDecimal.valueOf(run)), BigDecimal.ZERO);
             PayoutPlanned plan =
                     new PayoutPlanned(
-                            statement.day(), tariff.batches(statement, Map.of(node, wallet), 1), 0);
+                            statement.day(), tariff.batches(statement, Map.of(disk, wallet), 1), 0);
             try (SettlementLog log = new SettlementLog(kafka)) {
                 var _ =
                         new Settlement(
@@ -183,8 +183,8 @@ class SettlementIT {
         return new AccountUsage(AccountKind.TENANT, "owner", 0, 1, 500);
     }
 
-    private static AccountUsage node(long byteHours) {
-        return new AccountUsage(AccountKind.NODE, NODE.value(), byteHours, 0, 0);
+    private static AccountUsage disk(long byteHours) {
+        return new AccountUsage(AccountKind.DISK, DISK.value(), byteHours, 0, 0);
     }
 
     private static BucketCreated created() {
@@ -200,7 +200,7 @@ class SettlementIT {
 
     private static ShardStored stored(int index) {
         ShardId shard = new ShardId(new ChunkId(new StreamId(ID), 0), index);
-        return new ShardStored(shard, NODE, 1_000, Bytes.EMPTY, 0);
+        return new ShardStored(shard, DISK, 1_000, Bytes.EMPTY, 0);
     }
 
     private static <T> void write(Producer<byte[], byte[]> log, Topic<T> topic, int hour, T event)

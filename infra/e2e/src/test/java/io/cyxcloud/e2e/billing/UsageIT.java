@@ -41,21 +41,21 @@ class UsageIT {
                     assertThat(root.path("requestCount").asLong()).isPositive();
                     assertThat(root.path("egressBytes").asLong())
                             .isGreaterThanOrEqualTo(body.length);
-                    List<JsonNode> nodes =
+                    List<JsonNode> disks =
                             usage().stream()
-                                    .filter(line -> line.path("kind").asText().equals("NODE"))
+                                    .filter(line -> line.path("kind").asText().equals("DISK"))
                                     .toList();
-                    assertThat(nodes).hasSizeGreaterThanOrEqualTo(14);
-                    assertThat(nodes).allMatch(node -> node.path("byteHours").asLong() > 0);
+                    assertThat(disks).hasSizeGreaterThanOrEqualTo(14);
+                    assertThat(disks).allMatch(disk -> disk.path("byteHours").asLong() > 0);
                     long sent =
-                            nodes.stream()
-                                    .mapToLong(node -> node.path("egressBytes").asLong())
+                            disks.stream()
+                                    .mapToLong(disk -> disk.path("egressBytes").asLong())
                                     .sum();
                     assertThat(sent).isGreaterThanOrEqualTo(body.length);
                 });
     }
 
-    /** Returns today's usage of tenants and nodes. */
+    /** Returns today's usage of tenants and disks. */
     private List<JsonNode> usage(String... account) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("usage", "--open", "--json", "--data"));
         arguments.add(cluster.directory().toString());

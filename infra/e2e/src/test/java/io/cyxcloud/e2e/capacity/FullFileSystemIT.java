@@ -55,7 +55,7 @@ final class FullFileSystemIT {
                 objects.createBucket();
                 cluster.awaitHealthy(14);
                 lockedVersion = putLockedNoncurrentVersion(s3);
-                keys = fillNodes(cluster, objects);
+                keys = fillDisks(cluster, objects);
             }
             fillCompletely(filler);
             try (SeparateRoles cluster = start(mount);
@@ -89,7 +89,7 @@ final class FullFileSystemIT {
         }
     }
 
-    /** The nodes must stop filling the file system before the broker does. */
+    /** The disks must stop filling the file system before the broker does. */
     private static SeparateRoles start(Path mount) throws Exception {
         return SeparateRoles.start(
                 mount, Layout.FOUR_DATACENTERS, "disk.capacity=22MiB", "disk.freeMin=80MiB");
@@ -112,7 +112,7 @@ final class FullFileSystemIT {
         return version;
     }
 
-    private static List<String> fillNodes(SeparateRoles cluster, TestBucketClient objects) {
+    private static List<String> fillDisks(SeparateRoles cluster, TestBucketClient objects) {
         List<String> keys = FullCluster.fill(objects, "o", SIZE);
         eventually(
                 "status reports full disks",

@@ -3,7 +3,7 @@ package io.cyxcloud.e2e.capacity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.e2e.support.GarbageChecker;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.server.roles.RoleKind;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Overwrites and deletes objects, aborts an upload, and stops a gateway during a write. With a
- * short history window and lease, the nodes must end up with exactly the referenced shards,
+ * short history window and lease, the disks must end up with exactly the referenced shards,
  * according to both the log and their own indexes.
  */
 @Tag("faults")
@@ -38,7 +38,7 @@ class GarbageCollectionIT {
 
     @Test
     void deletesOnlyUnreferencedShards(@TempDir Path directory) throws Exception {
-        Map<NodeId, Set<ShardId>> retained;
+        Map<DiskId, Set<ShardId>> retained;
         Map<String, Path> directories = new HashMap<>();
         try (MachineCluster cluster =
                         MachineCluster.start(
@@ -74,16 +74,16 @@ class GarbageCollectionIT {
                 assertThat(objects.get(key)).as(key).isEqualTo(TestBucketClient.content(key, size));
             }
             assertThat(objects.keys()).contains("o0", "o1", "o4", "o8").doesNotContain("o2", "u");
-            retained = garbage.shardsByNode();
-            List<String> names = cluster.nodeNames();
-            names.forEach(name -> directories.put(name, cluster.nodeDirectory(name)));
+            retained = garbage.shardsByDisk();
+            List<String> names = cluster.diskNames();
+            names.forEach(name -> directories.put(name, cluster.diskDirectory(name)));
         }
         for (Map.Entry<String, Path> one : directories.entrySet()) {
             Set<ShardId> stored = new HashSet<>();
             ShardEngine.readIndex(one.getValue(), stored::add);
             assertThat(stored)
                     .as(one.getKey())
-                    .isEqualTo(retained.getOrDefault(new NodeId(one.getKey()), Set.of()));
+                    .isEqualTo(retained.getOrDefault(new DiskId(one.getKey()), Set.of()));
         }
     }
 

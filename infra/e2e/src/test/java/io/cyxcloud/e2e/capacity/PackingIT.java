@@ -9,7 +9,7 @@ import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.PackShape;
 import io.cyxcloud.events.value.BucketId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.runtime.config.CyxConfig;
@@ -146,29 +146,29 @@ class PackingIT {
 
     @Test
     @Order(2)
-    void garbageIsCompactedAndAnErasureDestroysItsPack() throws Exception {
+    void garbageIsCompactedAndAPurgeDestroysItsPack() throws Exception {
         List<List<String>> packs =
                 await("two packs that need no merge")
                         .until(this::keysOfSharedLargePacks, found -> found.size() >= 2);
         List<String> sparse = packs.get(0);
-        List<String> erased = packs.get(1);
+        List<String> purged = packs.get(1);
         StreamId sparsePack = packed(BUCKET, sparse.getFirst()).pack();
-        StreamId erasedPack = packed(BUCKET, erased.getFirst()).pack();
+        StreamId purgedPack = packed(BUCKET, purged.getFirst()).pack();
 
         inParallel(sparse.subList(1, sparse.size()), objects::delete);
         stored.removeAll(sparse.subList(1, sparse.size()));
-        Commands.output("object", "purge", BUCKET, erased.getFirst(), "--yes", cluster.option());
-        stored.remove(erased.getFirst());
+        Commands.output("object", "purge", BUCKET, purged.getFirst(), "--yes", cluster.option());
+        stored.remove(purged.getFirst());
 
         await("one pack to be compacted and the other to be deleted")
                 .untilAsserted(() -> {
                     assertIntact(sparse.getFirst());
-                    assertIntact(erased.getLast());
+                    assertIntact(purged.getLast());
                     assertThat(packed(BUCKET, sparse.getFirst()).pack()).isNotEqualTo(sparsePack);
-                    assertThat(metadata.chunks(erasedPack, 0, 1))
+                    assertThat(metadata.chunks(purgedPack, 0, 1))
                             .allMatch(chunk -> chunk.shards().isEmpty());
                 });
-        inParallel(erased.subList(1, erased.size()), this::assertIntact);
+        inParallel(purged.subList(1, purged.size()), this::assertIntact);
     }
 
     /**
@@ -238,13 +238,13 @@ class PackingIT {
         objects.put(key, size(key), "COMPACT");
         Packed body = packed(BUCKET, key);
         await("all shards").until(() -> holders(body, 0).size() == 1);
-        NodeId victim = holders(body, 0).getFirst();
+        DiskId victim = holders(body, 0).getFirst();
 
-        var _ = cluster.pull(cluster.disks().get(cluster.nodeNames().indexOf(victim.value())));
+        var _ = cluster.pull(cluster.disks().get(cluster.diskNames().indexOf(victim.value())));
 
         assertIntact(key);
         await("the repair")
-                .until(() -> holders(body, 0).stream().anyMatch(node -> !node.equals(victim)));
+                .until(() -> holders(body, 0).stream().anyMatch(disk -> !disk.equals(victim)));
         assertIntact(key);
     }
 
@@ -283,10 +283,10 @@ class PackingIT {
                 .hasBinaryContent(content("500000/compact", 500_000));
     }
 
-    private List<NodeId> holders(Packed body, int index) {
+    private List<DiskId> holders(Packed body, int index) {
         return location(body).shards().stream()
                 .filter(shard -> shard.index() == index && shard.acknowledged())
-                .map(ShardLocation::node)
+                .map(ShardLocation::disk)
                 .toList();
     }
 

@@ -80,7 +80,7 @@ final class EventsPage {
                     case ONE -> "one partition";
                     case OBJECTS -> "object";
                     case CHUNKS -> "stream";
-                    case NODES -> "node";
+                    case DISKS -> "disk";
                 };
         return List.of(
                 Page.literal(topic.name()),

@@ -40,12 +40,12 @@ class GatewaysIT {
     private static final int SEVERAL_STRIPES = 9_000_001;
 
     @TempDir private static Path directory;
-    private static NodeConnections connections;
+    private static DiskConnections connections;
     private static MachineCluster cluster;
 
     @BeforeAll
     static void start() throws Exception {
-        connections = new NodeConnections();
+        connections = new DiskConnections();
         cluster = MachineCluster.start(directory.resolve("data"), DISK_COUNT, "net.transport=quic");
     }
 

@@ -45,7 +45,7 @@ class LargeObjectIT {
         try (TestCluster cluster =
                         SeparateRoles.start(
                                 directory.resolve("data"),
-                                Layout.ofNodes(6, 3),
+                                Layout.ofRunning(6, 3),
                                 "disk.capacity=8GiB");
                 CommandProcess gateway = gateway(cluster, port, directory);
                 S3AsyncClient s3 = cluster.client(URI.create("http://127.0.0.1:" + port));

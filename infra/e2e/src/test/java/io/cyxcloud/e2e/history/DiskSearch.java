@@ -2,7 +2,7 @@ package io.cyxcloud.e2e.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.backup.files.NodeFiles;
+import io.cyxcloud.backup.files.DiskFiles;
 import io.cyxcloud.backup.files.OfflineDisks;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.DirectoryBackupStore;
@@ -81,13 +81,13 @@ final class DiskSearch {
     }
 
     /**
-     * Searches every backup file that the nodes' disks can yield, which is all that {@code recover}
+     * Searches every backup file that the disks can yield, which is all that {@code recover}
      * reads.
      */
     Set<Hit> inBackup(Path nodes, KeyRing keys) throws IOException {
         Set<Hit> hits = new HashSet<>();
         try (OfflineDisks disks = OfflineDisks.open(List.of(nodes), _ -> {})) {
-            NodeFiles files = NodeFiles.ofDisks(disks, keys);
+            DiskFiles files = DiskFiles.ofDisks(disks, keys);
             assertThat(files.list("logs/")).isNotEmpty();
             for (String name : files.list("")) {
                 for (byte[] content : files.findAll(name)) {

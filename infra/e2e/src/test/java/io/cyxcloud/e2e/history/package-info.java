@@ -1,4 +1,4 @@
-/** End-to-end tests of point-in-time reads, restores and erasure. */
+/** End-to-end tests of point-in-time reads, restores and purge. */
 @NullMarked
 package io.cyxcloud.e2e.history;
 

@@ -27,7 +27,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /**
- * Runs three brokers, three metadata instances, two gateways, a node and repair in separate
+ * Runs three brokers, three metadata instances, two gateways, a disk and repair in separate
  * processes. Clients write, replace, delete, read and list a few keys while processes are killed
  * and paused. Each key's history must be linearizable, and every key must accept writes again while
  * the failed process is still down. The length of each outage is logged.

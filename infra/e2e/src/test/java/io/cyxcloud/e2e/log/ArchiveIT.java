@@ -18,6 +18,7 @@ import io.cyxcloud.billing.usage.core.DayRange;
 import io.cyxcloud.billing.usage.core.UsageStatement;
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkReleased;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileFinished;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileStarted;
 import io.cyxcloud.events.log.Baselines;
@@ -31,7 +32,6 @@ import io.cyxcloud.events.log.LogGapException;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.log.SkippedOffsets;
-import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.notification.EventType;
 import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.object.ObjectAttributes;
@@ -50,9 +50,9 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
@@ -272,13 +272,13 @@ class ArchiveIT {
         var endpoint = new QueryEndpoint("127.0.0.1", TestPorts.next());
         var down = new QueryEndpoint("127.0.0.1", 1);
         TlsFiles projection = authority.issue("projection", "p");
-        TlsFiles node = authority.issue("disk", "n");
+        TlsFiles disk = authority.issue("disk", "n");
         Query query = new Query(Topics.OBJECT_EVENTS, 0, 10_001, Long.MAX_VALUE, 0, end);
         try (var server =
                         new QueryServer(
                                 endpoint, authority.issue("metadata", "m"), new NoMetadata());
                 var allowed = new RemoteArchive(List.of(down, endpoint), () -> projection);
-                var denied = new RemoteArchive(List.of(endpoint), () -> node)) {
+                var denied = new RemoteArchive(List.of(endpoint), () -> disk)) {
             server.serve(new ArchiveEndpoint(new FileArchive(store()), ArchiveReaders::mayRead));
 
             // More reads than the server has permits.
@@ -347,7 +347,7 @@ class ArchiveIT {
                 Topics.CHUNK_EVENTS,
                 20,
                 i -> new ChunkReleased(new ChunkId(new StreamId(new UUID(4, 4)), i)));
-        // So few records wait, because they hold nothing that an erasure must remove.
+        // So few records wait, because they hold nothing that a purge must remove.
         assertThat(writer().archive(Map.of(chunks, 20L))).containsEntry(chunks, 0L);
         // Notifications can hold the names of annotations.
         assertThat(writer().archive(Map.of(notifications, 15L))).containsEntry(notifications, 15L);
@@ -520,9 +520,9 @@ class ArchiveIT {
 
     static Heartbeat heartbeat() {
         return new Heartbeat(
-                new NodeId("n"),
-                new NodeLocation("dc1", "r1"),
-                NodeEndpoint.parse("127.0.0.1:1"),
+                new DiskId("n"),
+                new DiskLocation("dc1", "r1"),
+                DiskEndpoint.parse("127.0.0.1:1"),
                 1,
                 0,
                 0,

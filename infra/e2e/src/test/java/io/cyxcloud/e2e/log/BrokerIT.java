@@ -77,7 +77,7 @@ class BrokerIT {
     void aStreamsAppStartsWithTheStreamsGroupProtocolAndExactlyOnce() throws Exception {
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream(
-                        Topics.NODE_EVENTS.name(),
+                        Topics.DISK_EVENTS.name(),
                         Consumed.with(Serdes.ByteArray(), Serdes.ByteArray()))
                 .to(Topics.CLUSTER_MAP.name());
         var properties =

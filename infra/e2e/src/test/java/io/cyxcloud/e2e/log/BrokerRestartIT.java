@@ -3,16 +3,16 @@ package io.cyxcloud.e2e.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cyxcloud.events.disk.DiskEvent;
+import io.cyxcloud.events.disk.DiskEvent.DiskJoined;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.EventTail;
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.NodeEvent;
-import io.cyxcloud.events.node.NodeEvent.NodeJoined;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.shardstore.kafka.EventLogHeartbeats;
 import io.cyxcloud.testkit.cluster.TestBroker;
@@ -55,34 +55,34 @@ class BrokerRestartIT {
 
     @Test
     void recordsSurviveBrokerCrashAndReadersResume() throws Exception {
-        NodeEvent event =
-                new NodeJoined(
-                        new NodeId("n1"),
-                        new NodeLocation("dc1", "r1"),
-                        new NodeEndpoint("127.0.0.1", 7001),
+        DiskEvent event =
+                new DiskJoined(
+                        new DiskId("n1"),
+                        new DiskLocation("dc1", "r1"),
+                        new DiskEndpoint("127.0.0.1", 7001),
                         1,
                         5);
         EventLogHeartbeats heartbeats = new EventLogHeartbeats(BrokerLink.access(broker.kafka()));
         List<Long> received = new CopyOnWriteArrayList<>();
         var _ =
                 heartbeats.subscribe(
-                        new NodeId("n1"), heartbeat -> received.add(heartbeat.sequence()));
+                        new DiskId("n1"), heartbeat -> received.add(heartbeat.sequence()));
         sendHeartbeat("n1", 1);
         sendHeartbeat("n2", 2);
         await().atMost(Duration.ofSeconds(60)).until(() -> received.equals(List.of(1L)));
         try (EventLog log =
                 new EventLog(
                         BrokerLink.access(broker.kafka()), "it", EventLog.Limits.LOW_LATENCY)) {
-            log.append(Topics.NODE_EVENTS, RecordKeys.ofText("n1"), event).get();
+            log.append(Topics.DISK_EVENTS, RecordKeys.ofText("n1"), event).get();
         }
         broker.process().close();
         broker.restart();
-        EventTail<NodeEvent> tail =
+        EventTail<DiskEvent> tail =
                 new EventTail<>(
                         BrokerLink.access(broker.kafka()),
-                        Topics.NODE_EVENTS,
+                        Topics.DISK_EVENTS,
                         EventTail.From.BEGINNING);
-        List<NodeEvent> read = new ArrayList<>();
+        List<DiskEvent> read = new ArrayList<>();
         tail.drain((_, _, value) -> read.add(value));
         tail.closeIdle();
         assertThat(read).containsExactly(event);
@@ -160,12 +160,12 @@ class BrokerRestartIT {
         return read;
     }
 
-    private void sendHeartbeat(String node, long sequence) throws Exception {
-        NodeEndpoint endpoint = new NodeEndpoint("127.0.0.1", 7001);
+    private void sendHeartbeat(String disk, long sequence) throws Exception {
+        DiskEndpoint endpoint = new DiskEndpoint("127.0.0.1", 7001);
         Heartbeat heartbeat =
                 new Heartbeat(
-                        new NodeId(node),
-                        new NodeLocation("dc1", "r1"),
+                        new DiskId(disk),
+                        new DiskLocation("dc1", "r1"),
                         endpoint,
                         1,
                         0,
@@ -188,7 +188,7 @@ class BrokerRestartIT {
         try (EventLog log =
                 new EventLog(
                         BrokerLink.access(broker.kafka()), "it", EventLog.Limits.LOW_LATENCY)) {
-            log.append(Topics.HEARTBEATS, RecordKeys.ofText(node), heartbeat).get();
+            log.append(Topics.HEARTBEATS, RecordKeys.ofText(disk), heartbeat).get();
         }
     }
 }

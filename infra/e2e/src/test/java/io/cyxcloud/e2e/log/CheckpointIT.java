@@ -192,7 +192,7 @@ class CheckpointIT {
         String name = "logs/" + backup.id() + "/" + file;
         await().atMost(WAIT_MAX)
                 .ignoreExceptions()
-                .until(() -> context.files().nodeFiles().find(name).isEmpty());
+                .until(() -> context.files().diskFiles().find(name).isEmpty());
         try (CheckpointLeader leader = leader(_ -> {})) {
             leader.checkpoint();
         }

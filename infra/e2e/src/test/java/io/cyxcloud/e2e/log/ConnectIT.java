@@ -83,7 +83,7 @@ class ConnectIT {
         assertThat(records(written))
                 .allSatisfy(placed ->
                         assertThat(placed.required("type").asText()).isEqualTo("ChunkPlaced"))
-                .anySatisfy(placed -> assertThat(placed.required("nodes")).hasSize(14));
+                .anySatisfy(placed -> assertThat(placed.required("disks")).hasSize(14));
     }
 
     /** JUnit logs a warning for each symbolic link that it has to delete. */
@@ -99,7 +99,7 @@ class ConnectIT {
     /** Other tests may have written objects of other storage classes. */
     private static boolean hasStandardPlacement(Path file) throws IOException {
         return Files.exists(file)
-                && records(file).stream().anyMatch(placed -> placed.path("nodes").size() == 14);
+                && records(file).stream().anyMatch(placed -> placed.path("disks").size() == 14);
     }
 
     /** Parses the complete lines of the connector's output. */

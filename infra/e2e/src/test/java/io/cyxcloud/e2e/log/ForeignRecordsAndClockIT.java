@@ -142,7 +142,7 @@ class ForeignRecordsAndClockIT {
 
     private void otherReadersSkipForeignRecords(MachineCluster cluster) throws Exception {
         KafkaEmittedOffsets last = new KafkaEmittedOffsets(() -> kafka(cluster));
-        assertThat(last.clusterMap().nodes()).hasSize(2);
+        assertThat(last.clusterMap().disks()).hasSize(2);
         assertThat(last.sourceOffset(Topics.BUCKET_EVENTS, 0)).isNotNegative();
         assertThat(cli(0, "usage", "--open", "--json")).isNotEmpty();
         String export = directory.resolve("export").toString();
@@ -154,7 +154,7 @@ class ForeignRecordsAndClockIT {
             RestorePlan plan = RestorePlanner.choose(files, null, _ -> {});
             new LogRestore(other.kafka(), _ -> {}).run(plan, plan::readRecords, List.of(files));
             KafkaAccess imported = other.access();
-            assertThat(new KafkaEmittedOffsets(() -> imported).clusterMap().nodes()).hasSize(2);
+            assertThat(new KafkaEmittedOffsets(() -> imported).clusterMap().disks()).hasSize(2);
         }
     }
 
@@ -195,13 +195,13 @@ class ForeignRecordsAndClockIT {
 
     private static void retentionPassesARecordFromTheFuture(
             KafkaAccess kafka, ForeignProducer producer) throws Exception {
-        TopicPartition partition = new TopicPartition(Topics.NODE_COMMANDS.name(), 0);
+        TopicPartition partition = new TopicPartition(Topics.DISK_COMMANDS.name(), 0);
         long nowMs = System.currentTimeMillis();
         try (Admin admin = Admin.create(kafka.with(Map.of()))) {
             admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(-1))).all().get();
             List<Long> offsets =
                     producer.stamp(
-                            Topics.NODE_COMMANDS, nowMs + YEAR_MS, nowMs - MONTH_MS, nowMs, nowMs);
+                            Topics.DISK_COMMANDS, nowMs + YEAR_MS, nowMs - MONTH_MS, nowMs, nowMs);
             RetentionBackstop.run(kafka, nowMs);
             assertThat(
                             admin.listOffsets(Map.of(partition, OffsetSpec.earliest()))

@@ -121,14 +121,14 @@ class LogAccessIT {
     }
 
     @Test
-    void aNodeCannotUseOtherGroupsTransactionsOrSettings() throws Exception {
-        KafkaAccess node = access(issue(PeerRole.DISK, "n1"));
-        assertThat(isAllowed(() -> commit(node, "cyx-node-n1"))).isTrue();
-        for (String group : List.of("cyx-node-n10", "cyx-node-n2", "cyx-placement", "other")) {
-            assertThat(isAllowed(() -> commit(node, group))).as(group).isFalse();
+    void aDiskCannotUseOtherGroupsTransactionsOrSettings() throws Exception {
+        KafkaAccess disk = access(issue(PeerRole.DISK, "n1"));
+        assertThat(isAllowed(() -> commit(disk, "cyx-disk-n1"))).isTrue();
+        for (String group : List.of("cyx-disk-n10", "cyx-disk-n2", "cyx-placement", "other")) {
+            assertThat(isAllowed(() -> commit(disk, group))).as(group).isFalse();
         }
-        try (var fencing = producer(node, Map.of("transactional.id", "cyx-placement-1"));
-                Admin admin = Admin.create(node.with(Map.of()))) {
+        try (var fencing = producer(disk, Map.of("transactional.id", "cyx-placement-1"));
+                Admin admin = Admin.create(disk.with(Map.of()))) {
             assertThat(isAllowed(fencing::initTransactions)).isFalse();
             // The broker forwards these to the controller, with the client's principal.
             String heartbeats = Topics.HEARTBEATS.name();
@@ -171,16 +171,16 @@ class LogAccessIT {
 
     @Test
     void revocationEndsAConnectionAndANewCertificateRestoresIt() throws Exception {
-        PeerIdentity node = new PeerIdentity(PeerRole.DISK, "revoked");
-        TlsFiles issued = authority.issue(node, List.of());
+        PeerIdentity disk = new PeerIdentity(PeerRole.DISK, "revoked");
+        TlsFiles issued = authority.issue(disk, List.of());
         // A copy of the CA without the revocation list, so that only the broker knows of it.
         Path ca = Files.copy(ca(), directory.resolve("ca.crt"));
         KafkaAccess kafka = access(new TlsFiles(issued.certificate(), issued.key(), ca));
         try (Admin admin = impatientAdmin(kafka)) {
             await().atMost(TIMEOUT).until(() -> responds(admin));
-            assertThat(authority.revoke(node)).isOne();
+            assertThat(authority.revoke(disk)).isOne();
             awaitRejected(admin);
-            var _ = authority.renew(node);
+            var _ = authority.renew(disk);
             await().atMost(TIMEOUT).until(() -> responds(admin));
         }
     }
@@ -267,7 +267,7 @@ class LogAccessIT {
 
     private static void commit(KafkaAccess kafka, String group) {
         try (Consumer<byte[], byte[]> consumer = kafka.reader(Map.of("group.id", group))) {
-            TopicPartition commands = new TopicPartition(Topics.NODE_COMMANDS.name(), 0);
+            TopicPartition commands = new TopicPartition(Topics.DISK_COMMANDS.name(), 0);
             consumer.commitSync(Map.of(commands, new OffsetAndMetadata(0)));
         }
     }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Checks that the commands and events of a large PUT are per object and node, not per stripe. */
+/** Checks that the commands and events of a large PUT are per object and disk, not per stripe. */
 @ExtendWith(SharedCluster.class)
 class LogBytesPerPutIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

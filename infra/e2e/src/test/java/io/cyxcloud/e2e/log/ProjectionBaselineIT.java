@@ -24,7 +24,7 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.projection.LocalPostgres;
@@ -58,7 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init") // the test sets the fields
 class ProjectionBaselineIT {
     private static final Duration WAIT_MAX = Duration.ofMinutes(1);
-    private static final NodeId NODE = new NodeId("n");
+    private static final DiskId DISK = new DiskId("n");
 
     /** Its events are on the first partition. */
     private static final StreamId STREAM = new StreamId(new UUID(1, 0));
@@ -122,9 +122,9 @@ class ProjectionBaselineIT {
     }
 
     private void replace(int deleted, int stored) {
-        append(Topics.SHARD_EVENTS, new ShardDeleted(shard(deleted), NODE, 1));
-        append(Topics.SHARD_EVENTS, new ShardStored(shard(stored), NODE, 1, Bytes.EMPTY, 1));
-        append(Topics.REPAIR_EVENTS, new RepairFailed(shard(stored), NODE, 1, "test", 1));
+        append(Topics.SHARD_EVENTS, new ShardDeleted(shard(deleted), DISK, 1));
+        append(Topics.SHARD_EVENTS, new ShardStored(shard(stored), DISK, 1, Bytes.EMPTY, 1));
+        append(Topics.REPAIR_EVENTS, new RepairFailed(shard(stored), DISK, 1, "test", 1));
     }
 
     private <T> void append(Topic<T> topic, T event) {

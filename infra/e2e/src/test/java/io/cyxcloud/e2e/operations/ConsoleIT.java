@@ -73,7 +73,7 @@ class ConsoleIT {
                     .atMost(TIMEOUT)
                     .until(() ->
                             console.getJson("status").get("disks").size()
-                                    == cluster.nodeNames().size());
+                                    == cluster.diskNames().size());
         }
     }
 
@@ -122,7 +122,7 @@ class ConsoleIT {
                                                 .findValuesAsText("firstKey"))
                                 .containsExactly("console/big"));
         assertThat(console.getJson("status?asOf=" + beforeMs).get("disks"))
-                .hasSize(cluster.nodeNames().size());
+                .hasSize(cluster.diskNames().size());
         assertThat(console.getJson("status?asOf=1").get("disks")).isEmpty();
     }
 
@@ -135,14 +135,14 @@ class ConsoleIT {
                     assertThat(object.get("version").get("sizeBytes").asInt()).isEqualTo(ONE_CHUNK);
                     assertThat(object.get("body").get("chunks")).isNotEmpty();
                     for (JsonNode chunk : object.get("body").get("chunks")) {
-                        Set<String> nodes = new HashSet<>();
+                        Set<String> disks = new HashSet<>();
                         chunk.get("shards")
                                 .forEach(shard -> {
                                     if (shard.get("acknowledged").asBoolean()) {
-                                        nodes.add(shard.get("disk").asText());
+                                        disks.add(shard.get("disk").asText());
                                     }
                                 });
-                        assertThat(nodes).hasSize(14);
+                        assertThat(disks).hasSize(14);
                         assertThat(chunk.get("available").asInt()).isEqualTo(14);
                     }
                 });

@@ -107,7 +107,7 @@ class JobsIT {
                 opened.add(
                         SeparateRoles.start(
                                 directory.resolve("data"),
-                                SeparateRoles.Layout.ofNodes(1, 1),
+                                SeparateRoles.Layout.ofRunning(1, 1),
                                 "log.checkpoints=true",
                                 "kafka.partitions=2"));
         CyxConfig config =

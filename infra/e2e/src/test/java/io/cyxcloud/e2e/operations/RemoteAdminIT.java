@@ -44,9 +44,9 @@ class RemoteAdminIT {
 
     @Test
     void inspectsAndChangesTheCluster() throws Exception {
-        String node = cluster.nodeNames().getFirst();
-        assertThat(run(root, 0, "machine", "--disks")).contains(cluster.nodeNames());
-        assertThat(run(root, 0, "machine", node)).contains(node);
+        String disk = cluster.diskNames().getFirst();
+        assertThat(run(root, 0, "machine", "--disks")).contains(cluster.diskNames());
+        assertThat(run(root, 0, "machine", disk)).contains(disk);
         var _ = run(root, 0, "rebalance", "--pause");
         try {
             eventually(() -> assertThat(run(root, 0, "rebalance")).contains("is paused"));

@@ -17,7 +17,7 @@ import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
-/** Checks that each request has one trace with spans from the gateway, metadata and the nodes. */
+/** Checks that each request has one trace with spans from the gateway, metadata and the disks. */
 @ExtendWith(SharedCluster.class)
 class TracingIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -50,7 +50,7 @@ class TracingIT {
                 .untilAsserted(() ->
                         assertTrace(put, "put_object", "FindObjectOutcome", "shard put", SHARDS));
 
-        // A GET that meets a slow or missing shard reads the nodes twice, so try several.
+        // A GET that meets a slow or missing shard reads the disks twice, so try several.
         List<String> gets = new ArrayList<>();
         Awaitility.await()
                 .atMost(TIMEOUT)
@@ -83,7 +83,7 @@ class TracingIT {
             String operation,
             String metadataSpan,
             String shardSpan,
-            int nodesMin) {
+            int disksMin) {
         List<ReceivedSpan> requests =
                 collector.spans().stream()
                         .filter(exported -> exported.attribute("cyx.request").equals(requestId))
@@ -109,8 +109,8 @@ class TracingIT {
         assertThat(children)
                 .filteredOn(exported -> exported.role().equals("disk"))
                 .allMatch(exported -> exported.name().equals(shardSpan))
-                .extracting(exported -> exported.attribute("cyx.node"))
-                .hasSizeGreaterThanOrEqualTo(nodesMin)
+                .extracting(exported -> exported.attribute("cyx.disk"))
+                .hasSizeGreaterThanOrEqualTo(disksMin)
                 .doesNotHaveDuplicates();
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.backup.files.ClusterFiles;
-import io.cyxcloud.backup.files.NodeFiles;
+import io.cyxcloud.backup.files.DiskFiles;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.Metadata;
@@ -38,13 +38,13 @@ final class ClusterFilesIT {
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {});
                 ClusterFiles files = ClusterFiles.open(config, context, context.metadata(config))) {
             Metadata metadata = context.metadata(config);
-            NodeFiles onNodes = files.nodeFiles();
+            DiskFiles onDisks = files.diskFiles();
             byte[] large = new byte[BackupStore.FILE_BYTES_MAX];
             new Random(Seeds.next()).nextBytes(large);
             assertThat(files.create(LARGE, large)).isTrue();
             assertThat(files.create(LARGE, new byte[1])).isFalse();
             assertThat(Arrays.equals(files.find(LARGE).orElseThrow(), large)).isTrue();
-            assertThat(Arrays.equals(onNodes.find(LARGE).orElseThrow(), large)).isTrue();
+            assertThat(Arrays.equals(onDisks.find(LARGE).orElseThrow(), large)).isTrue();
 
             // The loser of a race is not aware of it until its commit.
             byte[] winner = {1};
@@ -53,13 +53,13 @@ final class ClusterFilesIT {
                 assertThat(loser.create(RACED, new byte[] {2})).isFalse();
             }
             assertThat(files.find(RACED)).hasValue(winner);
-            awaitOnlyWrite(onNodes, winner);
+            awaitOnlyWrite(onDisks, winner);
 
             WrappedKey key = files.key(RACED).orElseThrow();
             assertThat(files.rewrite(RACED)).isTrue();
             assertThat(files.key(RACED).orElseThrow()).isNotEqualTo(key);
             assertThat(files.find(RACED)).hasValue(winner);
-            awaitOnlyWrite(onNodes, winner);
+            awaitOnlyWrite(onDisks, winner);
 
             // A writer dies before its commit.
             Metadata dying =
@@ -72,10 +72,10 @@ final class ClusterFilesIT {
                 assertThatThrownBy(() -> killed.create(ORPHAN, new byte[0])).hasMessage("killed");
             }
             assertThat(files.list("files-test/")).containsExactly(LARGE, RACED);
-            assertThat(onNodes.list("files-test/")).containsExactly(LARGE, ORPHAN, RACED);
+            assertThat(onDisks.list("files-test/")).containsExactly(LARGE, ORPHAN, RACED);
             assertThat(files.removeOrphans("", _ -> false)).isEmpty();
             assertThat(files.removeOrphans("files-test/", _ -> true)).containsExactly(ORPHAN);
-            assertThat(onNodes.list("files-test/")).containsExactly(LARGE, RACED);
+            assertThat(onDisks.list("files-test/")).containsExactly(LARGE, RACED);
 
             List<String> names = List.of(LARGE, RACED, ORPHAN);
             for (String name : names) {
@@ -84,14 +84,14 @@ final class ClusterFilesIT {
             }
             await().atMost(TIMEOUT)
                     .until(() ->
-                            onNodes.list("files-test/").isEmpty()
-                                    && onNodes.unreadableCount("files-test/") == 0);
+                            onDisks.list("files-test/").isEmpty()
+                                    && onDisks.unreadableCount("files-test/") == 0);
         }
     }
 
-    private static void awaitOnlyWrite(NodeFiles onNodes, byte[] content) {
+    private static void awaitOnlyWrite(DiskFiles onDisks, byte[] content) {
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(onNodes.findAll(RACED)).containsExactly(content));
+                .untilAsserted(() -> assertThat(onDisks.findAll(RACED)).containsExactly(content));
     }
 
     /** Returns metadata that runs an action before each command. */

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.keys.KeyApi;
 import io.cyxcloud.admin.keys.KeyNeeds;
-import io.cyxcloud.backup.files.NodeFiles;
+import io.cyxcloud.backup.files.DiskFiles;
 import io.cyxcloud.backup.files.OfflineDisks;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /**
- * After the loss of all brokers and state stores, the nodes' disks restore the cluster, with their
+ * After the loss of all brokers and state stores, the disks restore the cluster, with their
  * own backup or with an export, and yield all objects without it.
  */
 @Tag("faults")
@@ -263,7 +263,7 @@ class DisasterIT {
         try (OfflineDisks disks =
                 OfflineDisks.open(all.stream().map(Disk::shards).toList(), LOG::info)) {
             BackupStore backup =
-                    NodeFiles.ofDisks(disks, FileKeyProvider.open(all.getFirst().keyFile()));
+                    DiskFiles.ofDisks(disks, FileKeyProvider.open(all.getFirst().keyFile()));
             RestorePlanner.choose(backup, null, LOG::info)
                     .readRecords(record -> {
                         if (record.topic().equals(Topics.CLUSTER_MAP.baseName())

@@ -108,9 +108,9 @@ class LogExportIT {
         KeyProvider keys = FileKeyProvider.open(keyFile);
         BackupStore target =
                 new EncryptedBackupStore(new DirectoryBackupStore(directory.resolve("to")), keys);
-        BackupStore nodes = backupWithCheckpoint();
-        BackupStore none = nodes.under("none/");
-        try (ExportSession following = session(nodes, target)) {
+        BackupStore disks = backupWithCheckpoint();
+        BackupStore none = disks.under("none/");
+        try (ExportSession following = session(disks, target)) {
             var _ = following.run(false);
             rotate(keyFile, target);
             var _ = following.run(true);
@@ -130,7 +130,7 @@ class LogExportIT {
         destroyRetired(keyFile, keys);
         assertThatThrownBy(() -> export(none, target))
                 .hasMessageContainingAll("was destroyed", "No checkpoint can be copied");
-        export(nodes, target);
+        export(disks, target);
         assertThat(RestorePlanner.choose(target, null, _ -> {}).loss()).isNull();
 
         assertThat(target.list("archive/")).isEmpty();
@@ -140,12 +140,12 @@ class LogExportIT {
 
     /** Returns a backup whose checkpoint has no rows, and whose access log is archived up to 9. */
     private BackupStore backupWithCheckpoint() throws Exception {
-        BackupStore nodes = new DirectoryBackupStore(directory.resolve("nodes"));
+        BackupStore disks = new DirectoryBackupStore(directory.resolve("disks"));
         try (Admin admin = Admin.create(cluster.kafka().with(Map.of()))) {
             LogId id = new LogIdentity(cluster.kafka(), admin).current();
             var ends = Offsets.byTopic(new CausalEndOffsets(admin).snapshot());
             var _ =
-                    new LogBackup(nodes, id)
+                    new LogBackup(disks, id)
                             .add(
                                     new CheckpointManifest(
                                             StepManifest.FORMAT,
@@ -166,18 +166,18 @@ class LogExportIT {
                                     new byte[0]);
         }
         var _ =
-                nodes.create(
+                disks.create(
                         "archive/cyx.access-log/0/" + new SegmentName(0, 0, 9, 1, "0".repeat(16)),
                         new byte[1]);
-        return nodes;
+        return disks;
     }
 
-    private ExportSession session(BackupStore nodes, BackupStore target) throws Exception {
-        return new ExportSession(cluster.kafka(), nodes, target, _ -> {}, notes::add);
+    private ExportSession session(BackupStore disks, BackupStore target) throws Exception {
+        return new ExportSession(cluster.kafka(), disks, target, _ -> {}, notes::add);
     }
 
-    private void export(BackupStore nodes, BackupStore target) throws Exception {
-        try (ExportSession session = session(nodes, target)) {
+    private void export(BackupStore disks, BackupStore target) throws Exception {
+        try (ExportSession session = session(disks, target)) {
             var _ = session.run(false);
         }
     }

@@ -318,7 +318,7 @@ class LostTailIT {
         cluster =
                 SeparateRoles.start(
                         data,
-                        Layout.ofNodes(4, 1),
+                        Layout.ofRunning(4, 1),
                         "history.window=" + HORIZON.toSeconds() + "s",
                         "log.checkpoints=" + checkpoints,
                         "ingest.lease=30s",

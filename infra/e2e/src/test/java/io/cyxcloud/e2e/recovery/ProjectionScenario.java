@@ -101,7 +101,7 @@ final class ProjectionScenario {
                 new String(consumer.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(consumer.waitFor()).isZero();
         assertThat(printed.lines().toList())
-                .hasSameSizeAs(cluster.nodeNames())
+                .hasSameSizeAs(cluster.diskNames())
                 .allMatch(line -> line.matches("m1-d\\d [1-9][0-9]*"));
     }
 

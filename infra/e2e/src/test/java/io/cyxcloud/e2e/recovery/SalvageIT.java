@@ -41,7 +41,7 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.ObjectVersion;
 
-/** Checks that a deleted bucket is recovered unchanged from a copy of the nodes' disks. */
+/** Checks that a deleted bucket is recovered unchanged from a copy of the disks. */
 @ExtendWith(SharedCluster.class)
 class SalvageIT {
     private static final String BUCKET = "salvaged";

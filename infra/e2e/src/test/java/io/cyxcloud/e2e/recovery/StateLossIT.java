@@ -182,7 +182,7 @@ class StateLossIT {
         return output.toString();
     }
 
-    /** Chunk digests are not compared, because node acknowledgements may have arrived later. */
+    /** Chunk digests are not compared, because disk acknowledgements may have arrived later. */
     private static void assertReplayToTimeMatches(
             Path data, Path directory, Instant then, String digestsThen) throws IOException {
         String replayed =

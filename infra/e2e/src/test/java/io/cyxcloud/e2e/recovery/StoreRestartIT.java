@@ -82,7 +82,7 @@ class StoreRestartIT {
     private KafkaAccess kafka;
     private Admin admin;
     private KafkaProducer<String, String> producer;
-    private volatile CheckpointSource checkpoints = StoreRestartIT::nodesDown;
+    private volatile CheckpointSource checkpoints = StoreRestartIT::disksDown;
     private volatile boolean failsNextWrite;
 
     @BeforeEach
@@ -122,7 +122,7 @@ class StoreRestartIT {
                 .as("records restored after the failure")
                 .hasValueLessThan(2);
 
-        // Truncating the last commit marker must not make a current store need the nodes.
+        // Truncating the last commit marker must not make a current store need the disks.
         first.close();
         truncate();
         first = new Instance("first");
@@ -143,7 +143,7 @@ class StoreRestartIT {
         assertThat(second.holds("a secret")).isFalse();
 
         // The standby takes over with the rows that it has.
-        checkpoints = StoreRestartIT::nodesDown;
+        checkpoints = StoreRestartIT::disksDown;
         first.close();
         second.awaitRows();
         write("last", "by the former standby");
@@ -207,7 +207,7 @@ class StoreRestartIT {
         return (_, _) -> List.of(image);
     }
 
-    private static List<CheckpointSource.Image> nodesDown(String store, int partition)
+    private static List<CheckpointSource.Image> disksDown(String store, int partition)
             throws IOException {
         throw new IOException("the disks are down, so %s-%d waits".formatted(store, partition));
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.reconcile.LogReconciliation;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.placement.integrity.DerivedTopics;
@@ -180,7 +180,7 @@ class DamagedLogIT {
                     }
                 };
         try (var reconciliation = new LogReconciliation(config.kafka(), crash);
-                NodeBackup backup = NodeBackup.ofCluster(config);
+                DiskBackup backup = DiskBackup.ofCluster(config);
                 Admin admin = Admin.create(BrokerLink.access(config.kafka()).with(Map.of()))) {
             assertThatThrownBy(() -> reconciliation.run(backup))
                     .isInstanceOf(CancellationException.class);

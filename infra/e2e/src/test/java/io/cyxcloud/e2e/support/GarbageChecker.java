@@ -21,7 +21,7 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import java.util.HashMap;
@@ -32,12 +32,12 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Compares the shards that nodes have acknowledged with the streams that objects reference, using
+ * Compares the shards that disks have acknowledged with the streams that objects reference, using
  * the log.
  */
 public final class GarbageChecker {
     private final KafkaAccess log;
-    private final Map<NodeId, Set<ShardId>> held = new HashMap<>();
+    private final Map<DiskId, Set<ShardId>> held = new HashMap<>();
     private final Map<String, Set<StreamId>> needed = new HashMap<>();
     private final Set<StreamId> committed = new HashSet<>();
     private final Set<StreamId> deleted = new HashSet<>();
@@ -46,7 +46,7 @@ public final class GarbageChecker {
         this.log = log;
     }
 
-    /** Returns whether the nodes store only shards that an object references. */
+    /** Returns whether the disks store only shards that an object references. */
     public boolean isCollected() {
         read();
         Set<StreamId> live = live();
@@ -55,7 +55,7 @@ public final class GarbageChecker {
                 .allMatch(shard -> live.contains(shard.chunk().stream()));
     }
 
-    /** Returns whether a node stores a shard of a stream that was never committed. */
+    /** Returns whether a disk stores a shard of a stream that was never committed. */
     public boolean holdsOrphan() {
         read();
         return held.values().stream()
@@ -72,8 +72,8 @@ public final class GarbageChecker {
         assertThat(deleted).isNotEmpty().doesNotContainAnyElementsOf(live());
     }
 
-    /** Returns the shards that each node stores. */
-    public Map<NodeId, Set<ShardId>> shardsByNode() {
+    /** Returns the shards that each disk stores. */
+    public Map<DiskId, Set<ShardId>> shardsByDisk() {
         return held;
     }
 
@@ -90,7 +90,7 @@ public final class GarbageChecker {
     }
 
     private void accept(ShardEvent event) {
-        Set<ShardId> shards = held.computeIfAbsent(event.node(), _ -> new HashSet<>());
+        Set<ShardId> shards = held.computeIfAbsent(event.disk(), _ -> new HashSet<>());
         switch (event) {
             case ShardStored stored -> shards.add(stored.shard());
             case ShardDeleted deletion -> {

@@ -38,7 +38,7 @@ class DataFormatTest {
             Files.writeString(root.resolve(DATA.get(kind)), "data");
             kind.require(root);
         }
-        assertThat(root.resolve("disk-format-9")).isEmptyFile();
+        assertThat(root.resolve("disk-format-10")).isEmptyFile();
     }
 
     @Test
@@ -57,9 +57,9 @@ class DataFormatTest {
 
     @Test
     void rejectsANewerFormat() throws IOException {
-        Files.createFile(root.resolve("disk-format-10"));
+        Files.createFile(root.resolve("disk-format-11"));
         assertThatThrownBy(() -> DataFormat.DISK.require(root))
-                .hasMessageContaining("has data format 10");
+                .hasMessageContaining("has data format 11");
     }
 
     @Test

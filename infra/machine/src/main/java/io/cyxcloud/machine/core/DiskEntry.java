@@ -14,7 +14,7 @@ import java.util.UUID;
  * @param mountPoint where its file system was mounted at that time
  * @param logSlot the {@link PortBlock} slot of its log replica, or {@link #NO_LOG_SLOT}
  * @param logStamp a counter that its log replica has stored; a lower one there reveals a rollback
- * @param metadataOnly whether it was formatted as a metadata directory, which has no storage node
+ * @param metadataOnly whether it was formatted as a metadata directory, which stores no shards
  */
 public record DiskEntry(
         int number,

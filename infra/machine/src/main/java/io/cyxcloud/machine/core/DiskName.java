@@ -1,6 +1,6 @@
 package io.cyxcloud.machine.core;
 
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,9 +30,9 @@ public record DiskName(int machine, int disk) {
         return parse(name).or(() -> parse(name + "-d1")).isPresent();
     }
 
-    /** Returns the id of the disk's storage node. */
-    public NodeId node() {
-        return new NodeId(toString());
+    /** Returns the disk's id in the cluster map. */
+    public DiskId id() {
+        return new DiskId(toString());
     }
 
     @Override

@@ -81,7 +81,7 @@ public record MachineEntry(
         return disks.stream().filter(disk -> disk.state().isMember()).toList();
     }
 
-    /** Returns the member disks that have a storage node. */
+    /** Returns the member disks that store shards. */
     public List<DiskEntry> shardDisks() {
         return memberDisks().stream().filter(disk -> !disk.metadataOnly()).toList();
     }
@@ -107,14 +107,14 @@ public record MachineEntry(
     public int nextDiskNumber() {
         Set<Integer> taken =
                 memberDisks().stream()
-                        .map(disk -> ports.node(disk.number()))
+                        .map(disk -> ports.disk(disk.number()))
                         .collect(Collectors.toSet());
         if (taken.size() >= PortBlock.DISKS_MAX) {
             throw new IllegalStateException(
                     "a machine can have at most " + PortBlock.DISKS_MAX + " disks");
         }
         int next = disks.isEmpty() ? 1 : disks.getLast().number() + 1;
-        while (taken.contains(ports.node(next))) {
+        while (taken.contains(ports.disk(next))) {
             next++;
         }
         return next;

@@ -55,8 +55,8 @@ public record PortBlock(int first) {
         return logInternal(slot) + 2;
     }
 
-    /** Returns a storage node's port. Disk numbers that differ by {@link #DISKS_MAX} share one. */
-    public int node(int diskNumber) {
+    /** Returns a disk's port. Disk numbers that differ by {@link #DISKS_MAX} share one. */
+    public int disk(int diskNumber) {
         return first + DISK_OFFSET + (diskNumber - 1) % DISKS_MAX;
     }
 

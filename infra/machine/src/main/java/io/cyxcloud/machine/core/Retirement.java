@@ -2,8 +2,8 @@ package io.cyxcloud.machine.core;
 
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param successor the node of the disk that was mounted in its place, if that has yet to join
  */
-public record Retirement(NodeId node, @Nullable NodeId successor) {
+public record Retirement(DiskId id, @Nullable DiskId successor) {
     /** Returns the retirements that the roster has and the map lacks. */
     public static List<Retirement> pending(Roster roster, ClusterMap map) {
         List<Retirement> pending = new ArrayList<>();
@@ -22,8 +22,8 @@ public record Retirement(NodeId node, @Nullable NodeId successor) {
                 if (machine.state() == MachineState.REMOVED || !disk.state().isMember()) {
                     Retirement retirement =
                             new Retirement(
-                                    machine.nameOf(disk).node(), successor(machine, disk, map));
-                    if (map.node(retirement.node).filter(retirement::changes).isPresent()) {
+                                    machine.nameOf(disk).id(), successor(machine, disk, map));
+                    if (map.disk(retirement.id).filter(retirement::changes).isPresent()) {
                         pending.add(retirement);
                     }
                 }
@@ -32,17 +32,17 @@ public record Retirement(NodeId node, @Nullable NodeId successor) {
         return pending;
     }
 
-    private boolean changes(NodeInfo current) {
+    private boolean changes(DiskInfo current) {
         boolean awaitsSuccessor = successor != null && successor.equals(current.successor());
         return !current.hasAdminState(AdminStateKind.REMOVED) && !awaitsSuccessor;
     }
 
-    private static @Nullable NodeId successor(MachineEntry machine, DiskEntry old, ClusterMap map) {
+    private static @Nullable DiskId successor(MachineEntry machine, DiskEntry old, ClusterMap map) {
         return machine.shardDisks().stream()
                 .filter(_ -> machine.state() != MachineState.REMOVED)
                 .filter(disk -> disk.number() > old.number() && disk.path().equals(old.path()))
-                .map(disk -> machine.nameOf(disk).node())
-                .filter(node -> map.node(node).isEmpty())
+                .map(disk -> machine.nameOf(disk).id())
+                .filter(node -> map.disk(node).isEmpty())
                 .findFirst()
                 .orElse(null);
     }

@@ -2,7 +2,7 @@ package io.cyxcloud.machine.core;
 
 import static java.util.Objects.requireNonNull;
 
-import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.DiskEndpoint;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -45,7 +45,7 @@ public record Roster(UUID cluster, CurrentLog log, List<MachineEntry> machines) 
 
     /** Returns a machine's stable host name, as in {@code m1.1f0c9a2e.cyxcloud.internal}. */
     public String host(int machine) {
-        return "m" + machine + "." + shortId() + NodeEndpoint.MACHINE_DOMAIN;
+        return "m" + machine + "." + shortId() + DiskEndpoint.MACHINE_DOMAIN;
     }
 
     /** Returns the machine with a stable host name, even if it is removed. */

@@ -59,7 +59,7 @@ public record Disk(Path root, DiskLabel label) {
         return shared().resolve(RosterFile.NAME);
     }
 
-    /** Returns the storage node's data directory. */
+    /** Returns the disk's data directory. */
     public Path shards() {
         return root.resolve(SHARDS).resolve(name().toString());
     }

@@ -316,7 +316,7 @@ final class DiskMonitor {
         PortBlock ports = roster.self().ports();
         for (DiskEntry other : roster.self().memberDisks()) {
             if (other.number() != label.number()
-                    && ports.node(other.number()) == ports.node(label.number())) {
+                    && ports.disk(other.number()) == ports.disk(label.number())) {
                 return Optional.of(
                         "holds the replaced disk %s, whose port %s has now. Remove that one first"
                                 .formatted(label.name(), roster.self().nameOf(other)));

@@ -88,7 +88,7 @@ final class PortProbe {
         }
         List<DiskEntry> nodes = disks.stream().filter(one -> !one.metadataOnly()).toList();
         if (!nodes.isEmpty()) {
-            ports.add(block.node(nodes.get(Math.floorMod(turn, nodes.size())).number()));
+            ports.add(block.disk(nodes.get(Math.floorMod(turn, nodes.size())).number()));
         }
         for (int port : ports) {
             if (isBlocked(machine, port)) {

@@ -1,6 +1,6 @@
 package io.cyxcloud.machine.peer;
 
-import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.DiskEndpoint;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineState;
 import io.cyxcloud.machine.core.Roster;
@@ -79,7 +79,7 @@ public final class StableNames extends InetAddressResolverProvider {
             @Override
             public Stream<InetAddress> lookupByName(String host, LookupPolicy policy)
                     throws UnknownHostException {
-                return host.toLowerCase(Locale.ROOT).endsWith(NodeEndpoint.MACHINE_DOMAIN)
+                return host.toLowerCase(Locale.ROOT).endsWith(DiskEndpoint.MACHINE_DOMAIN)
                         ? Stream.of(resolve(host))
                         : system.lookupByName(host, policy);
             }

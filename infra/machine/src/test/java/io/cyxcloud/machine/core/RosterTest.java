@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.testkit.Seeds;
 import java.util.List;
 import java.util.Random;
@@ -93,24 +93,24 @@ class RosterTest {
 
     @Test
     void aRetirementIsPendingUntilTheMapShowsIt() {
-        NodeId old = new NodeId("m1-d1");
-        NodeId successor = new NodeId("m1-d2");
+        DiskId old = new DiskId("m1-d1");
+        DiskId successor = new DiskId("m1-d2");
         Roster replaced =
                 TWO.withMachine(
                         1,
                         entry ->
                                 entry.withDisk(1, disk -> disk.withState(DiskState.RETIRED))
                                         .withDisk(disk(2, "/a")));
-        NodeInfo removed = node(old, new AdminState(AdminStateKind.REMOVED, 1, 1, 0));
-        assertThat(Retirement.pending(TWO, map(node(old, null)))).isEmpty();
-        assertThat(Retirement.pending(replaced, map(node(old, null))))
+        DiskInfo removed = disk(old, new AdminState(AdminStateKind.REMOVED, 1, 1, 0));
+        assertThat(Retirement.pending(TWO, map(disk(old, null)))).isEmpty();
+        assertThat(Retirement.pending(replaced, map(disk(old, null))))
                 .containsExactly(new Retirement(old, successor));
-        assertThat(Retirement.pending(replaced, map(node(old, null), node(successor, null))))
+        assertThat(Retirement.pending(replaced, map(disk(old, null), disk(successor, null))))
                 .containsExactly(new Retirement(old, null));
         assertThat(Retirement.pending(replaced, map(removed))).isEmpty();
         assertThat(Retirement.pending(replaced, map())).isEmpty();
         Roster lost = TWO.withMachine(1, entry -> entry.withState(MachineState.REMOVED));
-        assertThat(Retirement.pending(lost, map(node(old, null))))
+        assertThat(Retirement.pending(lost, map(disk(old, null))))
                 .containsExactly(new Retirement(old, null));
     }
 
@@ -129,17 +129,17 @@ class RosterTest {
         return TWO.withMachine(1, entry -> entry.withDisk(1, disk -> disk.withState(state)));
     }
 
-    private static NodeInfo node(NodeId id, @Nullable AdminState state) {
-        return new NodeInfo(
+    private static DiskInfo disk(DiskId id, @Nullable AdminState state) {
+        return new DiskInfo(
                 id,
-                new NodeLocation("dc1", "r1"),
-                new NodeEndpoint("host", 1),
+                new DiskLocation("dc1", "r1"),
+                new DiskEndpoint("host", 1),
                 1,
-                NodeHealth.FAILED,
+                DiskHealth.FAILED,
                 state);
     }
 
-    private static ClusterMap map(NodeInfo... nodes) {
-        return new ClusterMap(1, List.of(nodes));
+    private static ClusterMap map(DiskInfo... disks) {
+        return new ClusterMap(1, List.of(disks));
     }
 }

@@ -68,11 +68,11 @@ public final class LogPermissions {
 
     private static Grants define(PeerRole role) {
         return switch (role) {
-            // A node reads heartbeats to detect another process that uses its id.
+            // A disk reads heartbeats to detect another process that uses its id.
             case DISK ->
-                    client().read(Topics.NODE_COMMANDS, Topics.HEARTBEATS, Topics.LOG_BINDINGS)
+                    client().read(Topics.DISK_COMMANDS, Topics.HEARTBEATS, Topics.LOG_BINDINGS)
                             .write(Topics.HEARTBEATS, Topics.SHARD_EVENTS)
-                            .add(GROUP, Scope.OWN, "cyx-node-", READ)
+                            .add(GROUP, Scope.OWN, "cyx-disk-", READ)
                             .any(CLUSTER, IDEMPOTENT_WRITE);
             case GATEWAY ->
                     client().read(Topics.CLUSTER_MAP, Topics.LOG_INTEGRITY, Topics.ACCESS_LOG)
@@ -120,7 +120,7 @@ public final class LogPermissions {
                     client().read(Topics.BUCKET_EVENTS, Topics.OBJECT_EVENTS)
                             .read(Topics.PLACEMENTS, Topics.SHARD_EVENTS)
                             .read(Topics.CHUNK_EVENTS, Topics.STREAM_EVENTS)
-                            .read(Topics.HEARTBEATS, Topics.NODE_EVENTS, Topics.CLUSTER_MAP)
+                            .read(Topics.HEARTBEATS, Topics.DISK_EVENTS, Topics.CLUSTER_MAP)
                             .read(Topics.REPAIR_COMMANDS, Topics.REPAIR_EVENTS)
                             .read(Topics.NOTIFICATIONS, Topics.ACCESS_LOG, Topics.AUDIT)
                             .read(Topics.USAGE_EVENTS, Topics.SETTLEMENT_EVENTS)

@@ -177,7 +177,7 @@ public record CyxConfig(
                     @Range(min = 1, max = 10_000)
                     int disksMin) {}
 
-    /** Settings of a storage node. */
+    /** Settings of a disk. */
     public record Disk(
             @Doc(
                             "separate roles: id that is unique in the cluster, and equals the name in the certificate")
@@ -499,7 +499,7 @@ public record CyxConfig(
                     @Default("")
                     Path keyPassphrase) {}
 
-    /** Settings for connections to storage nodes, which listen on the same port for TCP and UDP. */
+    /** Settings for connections to disks, which listen on the same port for TCP and UDP. */
     public record Net(
             @Doc(
                             "transport to disks. auto: direct calls within a process, TCP"

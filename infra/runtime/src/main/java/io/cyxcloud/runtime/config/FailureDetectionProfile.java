@@ -2,7 +2,7 @@ package io.cyxcloud.runtime.config;
 
 import java.time.Duration;
 
-/** How quickly node failures are detected. All processes of a cluster must use the same profile. */
+/** How quickly disk failures are detected. All processes of a cluster must use the same profile. */
 public enum FailureDetectionProfile {
     /** Detects a failure within 10 s and tolerates pauses of 3 s. */
     NORMAL(Duration.ofSeconds(1), Duration.ofSeconds(5)),
@@ -17,7 +17,7 @@ public enum FailureDetectionProfile {
         this.diskProbePeriod = diskProbePeriod;
     }
 
-    /** Returns the interval between a node's heartbeats. */
+    /** Returns the interval between a disk's heartbeats. */
     public Duration heartbeatPeriod() {
         return heartbeatPeriod;
     }

@@ -11,7 +11,7 @@ import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.client.ClusterView;
-import io.cyxcloud.placement.client.ErasureClient;
+import io.cyxcloud.placement.client.PurgeClient;
 import io.cyxcloud.placement.client.RoutedMetadata;
 import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.placement.client.StateDigests;
@@ -30,7 +30,7 @@ import io.cyxcloud.runtime.process.StartupWatch;
 import io.cyxcloud.runtime.trace.Traces;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.kafka.EventLogHeartbeats;
-import io.cyxcloud.shardstore.protocol.LocalNodes;
+import io.cyxcloud.shardstore.protocol.LocalDisks;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import java.io.IOException;
 import java.time.Duration;
@@ -62,7 +62,7 @@ public final class ProcessContext implements AutoCloseable {
     private final ProcessMonitor monitor;
     private final StartupWatch startup;
     private final CloseableStack opened = new CloseableStack();
-    private final LocalNodes localNodes = new LocalNodes();
+    private final LocalDisks localDisks = new LocalDisks();
     private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
     private @Nullable EventLog foregroundLog;
     private volatile @Nullable EventLog backgroundLog;
@@ -209,7 +209,7 @@ public final class ProcessContext implements AutoCloseable {
         return log == null ? Duration.ZERO : log.stall();
     }
 
-    /** Returns the publisher of node heartbeats. */
+    /** Returns the publisher of disk heartbeats. */
     public synchronized EventLogHeartbeats heartbeats() {
         if (heartbeats == null) {
             heartbeats = opened.add(new EventLogHeartbeats(kafka));
@@ -232,9 +232,9 @@ public final class ProcessContext implements AutoCloseable {
         return localBrokers;
     }
 
-    /** Returns the storage nodes that run in this process. */
-    public LocalNodes localNodes() {
-        return localNodes;
+    /** Returns the disks that run in this process. */
+    public LocalDisks localDisks() {
+        return localDisks;
     }
 
     public synchronized NetThreads netThreads() {
@@ -334,9 +334,9 @@ public final class ProcessContext implements AutoCloseable {
         return StateCounts.connect(instances(config), TlsSection.files(config.tls()), deadline);
     }
 
-    /** Connects a client for pending erasures, using the configured certificate. */
-    public static ErasureClient erasures(CyxConfig config, Duration deadline) {
-        return ErasureClient.connect(instances(config), TlsSection.files(config.tls()), deadline);
+    /** Connects a client for pending purges, using the configured certificate. */
+    public static PurgeClient purges(CyxConfig config, Duration deadline) {
+        return PurgeClient.connect(instances(config), TlsSection.files(config.tls()), deadline);
     }
 
     /** Returns the query endpoints of the metadata instances. */

@@ -21,7 +21,7 @@ public record BrokerDisk(
     private static final int MIB_BITS = 20;
     private static final long FREE_BYTES_LOW = 32L << MIB_BITS;
 
-    /** Two days of the heartbeats of 14 nodes, or millions of deletes. */
+    /** Two days of the heartbeats of 14 disks, or millions of deletes. */
     private static final long FREE_BYTES_HIGH = 512L << MIB_BITS;
 
     private static final long WARNING_BYTES_HIGH = 4L << 30;

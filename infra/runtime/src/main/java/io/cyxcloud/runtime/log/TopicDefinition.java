@@ -49,7 +49,7 @@ public final class TopicDefinition {
     private static final long SEGMENT_BYTES_MAX = 64L << 20;
 
     private static final Set<Topic<?>> TRANSIENT =
-            Set.of(Topics.HEARTBEATS, Topics.NODE_COMMANDS, Topics.MEMBERSHIP_COMMANDS);
+            Set.of(Topics.HEARTBEATS, Topics.DISK_COMMANDS, Topics.MEMBERSHIP_COMMANDS);
 
     private TopicDefinition() {}
 
@@ -62,7 +62,7 @@ public final class TopicDefinition {
     static int partitions(Topic<?> topic, CyxConfig.Kafka config) {
         return switch (topic.partitioning()) {
             case ONE -> 1;
-            case OBJECTS, CHUNKS, NODES -> config.partitions();
+            case OBJECTS, CHUNKS, DISKS -> config.partitions();
         };
     }
 

@@ -6,7 +6,7 @@ import java.util.Locale;
 
 /**
  * The catalogue of CyxCloud's Prometheus metrics. The metrics reference is generated from it. Label
- * values must come from bounded sets, such as nodes or partitions, and never from bucket or key
+ * values must come from bounded sets, such as disks or partitions, and never from bucket or key
  * names.
  */
 public enum Metric {

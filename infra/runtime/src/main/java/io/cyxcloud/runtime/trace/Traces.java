@@ -2,7 +2,7 @@ package io.cyxcloud.runtime.trace;
 
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.placement.query.QueryListener;
 import io.cyxcloud.repair.agent.RepairListener;
 import io.cyxcloud.runtime.config.CyxConfig;
@@ -34,7 +34,7 @@ public final class Traces implements AutoCloseable {
     private static final double MILLION = 1e6;
     private static final int SERVER_ERROR = 500;
 
-    private static final AttributeKey<String> NODE = AttributeKey.stringKey("cyx.node");
+    private static final AttributeKey<String> DISK = AttributeKey.stringKey("cyx.disk");
     private static final AttributeKey<Long> BYTES = AttributeKey.longKey("cyx.bytes");
 
     private final @Nullable SdkTracerProvider provider;
@@ -85,8 +85,8 @@ public final class Traces implements AutoCloseable {
         return provider == null ? next : new TracedRequests(spans(provider, "gateway"), next);
     }
 
-    /** Wraps a node's listener to record the shard operations of traced requests. */
-    public OperationListener ofNode(NodeId node, OperationListener next) {
+    /** Wraps a disk's listener to record the shard operations of traced requests. */
+    public OperationListener ofDisk(DiskId disk, OperationListener next) {
         if (provider == null) {
             return next;
         }
@@ -96,7 +96,7 @@ public final class Traces implements AutoCloseable {
             spans.recordChild(
                     "shard " + operation.name().toLowerCase(Locale.ROOT),
                     durationNs,
-                    Attributes.of(NODE, node.value(), BYTES, shardBytes),
+                    Attributes.of(DISK, disk.value(), BYTES, shardBytes),
                     failure == null ? null : failure.name());
         };
     }

@@ -14,8 +14,8 @@ import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.shards.ShardTransport;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A write is acknowledged at its quorum while its remaining shards are still in flight. The
  * chunk fold declares those missing only after ten minutes. This check runs once when repair
- * starts: it takes the newest placements in the log, queries the nodes for each unacknowledged
+ * starts: it takes the newest placements in the log, queries the disks for each unacknowledged
  * shard, and reports the absent ones. A shard that arrives after all is acknowledged as usual,
  * which cancels its repair. Not thread-safe.
  */
@@ -61,30 +61,30 @@ public final class InterruptedWrites {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     private final ChunkDirectory directory;
-    private final ShardTransport nodes;
+    private final ShardTransport disks;
     private final Consumer<ShardEvent> report;
     private final InstantSource clock;
 
     InterruptedWrites(
             ChunkDirectory directory,
-            ShardTransport nodes,
+            ShardTransport disks,
             Consumer<ShardEvent> report,
             InstantSource clock) {
         this.directory = directory;
-        this.nodes = nodes;
+        this.disks = disks;
         this.report = report;
         this.clock = clock;
     }
 
     /** Runs the check in the background. Closing the result abandons it. */
     public static AutoCloseable start(
-            KafkaAccess kafka, EventLog log, ChunkDirectory directory, ShardTransport nodes) {
+            KafkaAccess kafka, EventLog log, ChunkDirectory directory, ShardTransport disks) {
         Consumer<ShardEvent> report =
                 event -> {
                     byte[] key = RecordKeys.ofStream(event.shard().chunk().stream());
                     var _ = log.append(Topics.SHARD_EVENTS, key, event);
                 };
-        var check = new InterruptedWrites(directory, nodes, report, InstantSource.system());
+        var check = new InterruptedWrites(directory, disks, report, InstantSource.system());
         Thread thread =
                 Thread.ofPlatform()
                         .daemon()
@@ -116,7 +116,7 @@ public final class InterruptedWrites {
     /** Reports the absent shards of these chunks, and returns the chunks to check again later. */
     List<ChunkPlaced> check(List<ChunkPlaced> chunks) throws InterruptedException {
         List<ChunkPlaced> retryLater = new ArrayList<>();
-        Set<NodeId> unreachable = new HashSet<>();
+        Set<DiskId> unreachable = new HashSet<>();
         for (ChunkPlaced placed : chunks) {
             ChunkId chunk = placed.chunk();
             if (Thread.interrupted()) {
@@ -137,8 +137,8 @@ public final class InterruptedWrites {
         return retryLater;
     }
 
-    /** Returns false, and reports nothing, when a node cannot be reached. */
-    private boolean check(ChunkLocation location, Set<NodeId> unreachable)
+    /** Returns false, and reports nothing, when a disk cannot be reached. */
+    private boolean check(ChunkLocation location, Set<DiskId> unreachable)
             throws InterruptedException {
         Set<Integer> stored = new HashSet<>();
         location.shards().stream()
@@ -151,20 +151,20 @@ public final class InterruptedWrites {
                 continue;
             }
             ShardId id = new ShardId(location.chunk(), shard.index());
-            Optional<NodeInfo> node = directory.node(shard.node());
-            if (node.isEmpty() || unreachable.contains(shard.node())) {
+            Optional<DiskInfo> disk = directory.disk(shard.disk());
+            if (disk.isEmpty() || unreachable.contains(shard.disk())) {
                 return false;
             }
             try {
-                var _ = nodes.stat(node.get(), id).get();
-                stored.add(shard.index()); // the node will acknowledge it
+                var _ = disks.stat(disk.get(), id).get();
+                stored.add(shard.index()); // the disk will acknowledge it
             } catch (ExecutionException e) {
                 if (!(e.getCause() instanceof ShardException failed)
                         || failed.failure() != ShardFailure.NOT_FOUND) {
-                    unreachable.add(shard.node());
+                    unreachable.add(shard.disk());
                     return false;
                 }
-                absent.add(new ShardMissing(id, shard.node(), REPORTER, clock.millis()));
+                absent.add(new ShardMissing(id, shard.disk(), REPORTER, clock.millis()));
             }
         }
         // below its quorum a chunk was never committed, and garbage collection takes it

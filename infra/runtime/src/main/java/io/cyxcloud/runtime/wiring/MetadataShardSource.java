@@ -1,18 +1,18 @@
 package io.cyxcloud.runtime.wiring;
 
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.shardstore.reconcile.MetadataInventory;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the shards that the metadata service records for one node. Thread-safe.
+ * Lists the shards that the metadata service records for one disk. Thread-safe.
  *
  * @param metadata supplies the current metadata client
  */
-public record MetadataShardSource(Supplier<Metadata> metadata, NodeId node)
+public record MetadataShardSource(Supplier<Metadata> metadata, DiskId disk)
         implements MetadataInventory.Source {
     @Override
     public int partitions() {
@@ -21,7 +21,7 @@ public record MetadataShardSource(Supplier<Metadata> metadata, NodeId node)
 
     @Override
     public MetadataInventory.Page held(int partition, @Nullable ChunkId from, int chunksMax) {
-        var page = metadata.get().shardsOnNode(partition, node, from, chunksMax);
+        var page = metadata.get().shardsOnDisk(partition, disk, from, chunksMax);
         return new MetadataInventory.Page(page.shards(), page.next());
     }
 }

@@ -2,8 +2,8 @@ package io.cyxcloud.runtime.wiring;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.api.ChunkDirectory;
@@ -37,12 +37,12 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
     /**
      * Creates a directory for writing objects, which fits STANDARD to the cluster.
      *
-     * @param nodesMin see {@link #fit(ClusterView, StorageClass, int)}
+     * @param disksMin see {@link #fit(ClusterView, StorageClass, int)}
      * @param admission runs before every write and every chunk; throws {@link IngestException}
      */
     public PlacedChunkDirectory(
-            ClusterView cluster, Metadata metadata, int nodesMin, Runnable admission) {
-        this(cluster, metadata, admission, requested -> fit(cluster, requested, nodesMin));
+            ClusterView cluster, Metadata metadata, int disksMin, Runnable admission) {
+        this(cluster, metadata, admission, requested -> fit(cluster, requested, disksMin));
     }
 
     private PlacedChunkDirectory(
@@ -59,16 +59,16 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
     /**
      * Returns the class with the scheme for a new write.
      *
-     * @throws IngestException {@code TOO_FEW_NODES} if fewer than {@code nodesMin} nodes have ever
+     * @throws IngestException {@code TOO_FEW_DISKS} if fewer than {@code disksMin} disks have ever
      *     joined
      */
-    public static StorageClass fit(ClusterView cluster, StorageClass requested, int nodesMin) {
-        int joined = cluster.map().nodes().size();
-        if (joined < nodesMin) {
+    public static StorageClass fit(ClusterView cluster, StorageClass requested, int disksMin) {
+        int joined = cluster.map().disks().size();
+        if (joined < disksMin) {
             throw new IngestException(
-                    IngestException.Kind.TOO_FEW_NODES,
+                    IngestException.Kind.TOO_FEW_DISKS,
                     "only %d of %d disks have joined the cluster (cluster.disksMin)"
-                            .formatted(joined, nodesMin));
+                            .formatted(joined, disksMin));
         }
         return cluster.fit(requested);
     }
@@ -82,17 +82,17 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
     public ChunkTarget choose(ChunkId chunk, StorageClass storageClass) {
         admission.run();
         return switch (cluster.choose(chunk, storageClass)) {
-            case PlacementChoice.Chosen(long epoch, var nodes, var alternates, var limits) ->
-                    new ChunkTarget(epoch, nodes, alternates, limits);
-            case PlacementChoice.TooFewNodes(String detail) ->
-                    throw new IngestException(IngestException.Kind.TOO_FEW_NODES, detail);
+            case PlacementChoice.Chosen(long epoch, var disks, var alternates, var limits) ->
+                    new ChunkTarget(epoch, disks, alternates, limits);
+            case PlacementChoice.TooFewDisks(String detail) ->
+                    throw new IngestException(IngestException.Kind.TOO_FEW_DISKS, detail);
         };
     }
 
     @Override
-    public List<NodeInfo> predict(ChunkId chunk, StorageClass storageClass) {
+    public List<DiskInfo> predict(ChunkId chunk, StorageClass storageClass) {
         return cluster.choose(chunk, storageClass) instanceof PlacementChoice.Chosen chosen
-                ? chosen.nodes()
+                ? chosen.disks()
                 : List.of();
     }
 
@@ -117,7 +117,7 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
     }
 
     @Override
-    public Optional<NodeInfo> node(NodeId id) {
-        return cluster.map().node(id);
+    public Optional<DiskInfo> disk(DiskId id) {
+        return cluster.map().disk(id);
     }
 }

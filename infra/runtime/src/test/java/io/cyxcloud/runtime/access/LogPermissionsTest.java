@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 /** States the limits that a change to the table must keep, independently of the table. */
 class LogPermissionsTest {
     @Test
-    void aNodeWritesNoCommandAndReadsNoObjectOrUser() {
+    void aDiskWritesNoCommandAndReadsNoObjectOrUser() {
         assertThat(topics(PeerRole.DISK, AclOperation.WRITE))
                 .containsExactlyInAnyOrder(Topics.HEARTBEATS, Topics.SHARD_EVENTS);
         assertThat(topics(PeerRole.DISK, AclOperation.READ))
                 .containsExactlyInAnyOrder(
-                        Topics.NODE_COMMANDS,
+                        Topics.DISK_COMMANDS,
                         Topics.HEARTBEATS,
                         Topics.SCHEMAS,
                         Topics.LOG_BINDINGS);

@@ -8,11 +8,11 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import java.util.List;
@@ -26,7 +26,7 @@ class EventJsonTest {
         ShardStored stored =
                 new ShardStored(
                         new ShardId(new ChunkId(StreamId.parse(STREAM), 3), 12),
-                        new NodeId("dc1-n1"),
+                        new DiskId("dc1-n1"),
                         42,
                         Bytes.copyOf(new byte[] {1, (byte) 0xfe}),
                         1000);
@@ -36,7 +36,7 @@ class EventJsonTest {
                                 + "\"timestamp\":\"1970-01-01T00:00:01Z\",\"type\":\"ShardStored\","
                                 + "\"value\":{\"shard\":{\"chunk\":{\"stream\":\""
                                 + STREAM
-                                + "\",\"index\":3},\"index\":12},\"node\":\"dc1-n1\","
+                                + "\",\"index\":3},\"index\":12},\"disk\":\"dc1-n1\","
                                 + "\"sizeBytes\":42,\"blake3\":\"01fe\",\"atMs\":1000}}");
     }
 
@@ -46,12 +46,12 @@ class EventJsonTest {
                 new ClusterMap(
                         2,
                         List.of(
-                                new NodeInfo(
-                                        new NodeId("a"),
-                                        new NodeLocation("dc", "r"),
-                                        new NodeEndpoint("h", 1),
+                                new DiskInfo(
+                                        new DiskId("a"),
+                                        new DiskLocation("dc", "r"),
+                                        new DiskEndpoint("h", 1),
                                         5,
-                                        NodeHealth.HEALTHY)));
+                                        DiskHealth.HEALTHY)));
         assertThat(EventJson.render(map).toString())
                 .contains("\"epoch\":2")
                 .contains("\"endpoint\":{\"host\":\"h\",\"port\":1}")

@@ -40,7 +40,7 @@ class RequiredTopicTest {
 
     @Test
     void aBoundIsDividedAmongPartitionsAndASegmentHoldsAnyRecord() {
-        String name = Topics.NODE_COMMANDS.name();
+        String name = Topics.DISK_COMMANDS.name();
 
         assertThat(settings(name, "kafka.transientSize=1GiB"))
                 .containsEntry("retention.bytes", String.valueOf(256 << 20))

@@ -39,10 +39,10 @@ class ProcessMonitorTest {
 
     @BeforeEach
     void start() throws IOException {
-        Path target = directory.resolve("metrics/node.json");
-        monitor = ProcessMonitor.serve(new CyxConfig.Metrics("127.0.0.1", 0, target), "node", 0);
+        Path target = directory.resolve("metrics/disk.json");
+        monitor = ProcessMonitor.serve(new CyxConfig.Metrics("127.0.0.1", 0, target), "disk", 0);
         JsonNode targetGroup = Json.MAPPER.readTree(target.toFile()).get(0);
-        assertThat(targetGroup.get("labels").get("role").asText()).isEqualTo("node");
+        assertThat(targetGroup.get("labels").get("role").asText()).isEqualTo("disk");
         address = targetGroup.get("targets").get(0).asText();
     }
 
@@ -128,11 +128,11 @@ class ProcessMonitorTest {
             assertThatThrownBy(() ->
                             ProcessMonitor.serve(
                                     new CyxConfig.Metrics("127.0.0.1", port, Path.of("")),
-                                    "node",
+                                    "disk",
                                     0))
                     .isInstanceOf(OperatorException.class)
                     .hasMessageContaining("metrics.port");
-            ProcessMonitor.serve(new CyxConfig.Metrics("127.0.0.1", 0, Path.of("")), "node", port)
+            ProcessMonitor.serve(new CyxConfig.Metrics("127.0.0.1", 0, Path.of("")), "disk", port)
                     .close();
         }
     }

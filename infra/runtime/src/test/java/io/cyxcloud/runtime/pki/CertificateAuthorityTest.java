@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CertificateAuthorityTest {
-    private static final PeerIdentity NODE = new PeerIdentity(PeerRole.DISK, "dc1-n1");
+    private static final PeerIdentity DISK = new PeerIdentity(PeerRole.DISK, "dc1-n1");
 
     @TempDir private Path directory;
 
@@ -27,13 +27,13 @@ class CertificateAuthorityTest {
         Path pki = directory.resolve("pki");
         TlsFiles files =
                 CertificateAuthority.create(pki, Clock.systemUTC())
-                        .issue(NODE, List.of("10.0.0.7"));
+                        .issue(DISK, List.of("10.0.0.7"));
         X509Certificate authority = PemFiles.readCertificate(files.authority());
         X509Certificate certificate = PemFiles.readCertificate(files.certificate());
 
         certificate.verify(authority.getPublicKey());
         certificate.checkValidity();
-        assertThat(PeerIdentity.of(certificate)).isEqualTo(NODE);
+        assertThat(PeerIdentity.of(certificate)).isEqualTo(DISK);
         assertThat(certificate.getSubjectAlternativeNames().toString())
                 .contains("localhost", "127.0.0.1", "10.0.0.7");
         assertThat(authority.getBasicConstraints()).isZero();
@@ -43,7 +43,7 @@ class CertificateAuthorityTest {
     @Test
     void keysAreOwnerOnly() throws Exception {
         Path pki = directory.resolve("pki");
-        TlsFiles files = CertificateAuthority.create(pki, Clock.systemUTC()).issue(NODE, List.of());
+        TlsFiles files = CertificateAuthority.create(pki, Clock.systemUTC()).issue(DISK, List.of());
         for (Path key : List.of(files.key(), pki.resolve("ca.key"))) {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))
                     .isEqualTo("rw-------");
@@ -56,11 +56,11 @@ class CertificateAuthorityTest {
         Path pki = directory.resolve("pki");
         TlsFiles first =
                 CertificateAuthority.openOrCreate(pki, Clock.systemUTC())
-                        .issueIfAbsent(NODE, List.of());
+                        .issueIfAbsent(DISK, List.of());
         String key = Files.readString(first.key());
         TlsFiles second =
                 CertificateAuthority.openOrCreate(pki, Clock.systemUTC())
-                        .issueIfAbsent(NODE, List.of());
+                        .issueIfAbsent(DISK, List.of());
         assertThat(second).isEqualTo(first);
         assertThat(Files.readString(second.key())).isEqualTo(key);
         assertThatThrownBy(() -> CertificateAuthority.create(pki, Clock.systemUTC()))
@@ -74,9 +74,9 @@ class CertificateAuthorityTest {
     void renewsWithANewKeyForTheSameHosts() throws Exception {
         Path pki = directory.resolve("pki");
         CertificateAuthority authority = CertificateAuthority.create(pki, Clock.systemUTC());
-        TlsFiles files = authority.issue(NODE, List.of("10.0.0.7", "n1.example"));
+        TlsFiles files = authority.issue(DISK, List.of("10.0.0.7", "n1.example"));
         X509Certificate old = PemFiles.readCertificate(files.certificate());
-        assertThat(authority.renew(NODE)).isEqualTo(files);
+        assertThat(authority.renew(DISK)).isEqualTo(files);
         X509Certificate renewed = PemFiles.readCertificate(files.certificate());
         assertThat(renewed.getPublicKey()).isNotEqualTo(old.getPublicKey());
         assertThat(List.copyOf(renewed.getSubjectAlternativeNames()))
@@ -90,16 +90,16 @@ class CertificateAuthorityTest {
         Path pki = directory.resolve("pki");
         CertificateAuthority authority = CertificateAuthority.create(pki, Clock.systemUTC());
         PeerIdentity gateway = new PeerIdentity(PeerRole.GATEWAY, "g1");
-        authority.issue(NODE, List.of());
+        authority.issue(DISK, List.of());
         authority.issue(gateway, List.of());
-        authority.renew(NODE);
+        authority.renew(DISK);
         assertThat(authority.issued()).hasSize(3).noneMatch(IssuedCertificate::revoked);
-        assertThat(authority.revoke(NODE)).isEqualTo(2);
-        assertThat(authority.revoke(NODE)).isZero();
+        assertThat(authority.revoke(DISK)).isEqualTo(2);
+        assertThat(authority.revoke(DISK)).isZero();
         assertThat(CertificateAuthority.open(pki, Clock.systemUTC()).issued())
                 .filteredOn(IssuedCertificate::revoked)
                 .hasSize(2)
-                .allMatch(each -> each.subject().equals(NODE));
+                .allMatch(each -> each.subject().equals(DISK));
         assertThat(authority.revoke(gateway)).isEqualTo(1);
         X509CRL list = PemFiles.readRevocations(pki.resolve("ca.crl"));
         list.verify(PemFiles.readCertificate(pki.resolve("ca.crt")).getPublicKey());

@@ -9,11 +9,11 @@ import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
@@ -36,16 +36,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A chunk of 14 shards with a write quorum of 11, where shard i was sent to node i. */
+/** A chunk of 14 shards with a write quorum of 11, where shard i was sent to disk i. */
 class InterruptedWritesTest {
     private static final RedundancyScheme SCHEME = StorageClass.STANDARD.scheme();
     private static final ChunkId CHUNK = new ChunkId(new StreamId(new UUID(1, 2)), 0);
-    private static final List<NodeId> NODES =
-            IntStream.range(0, 14).mapToObj(i -> new NodeId("n" + i)).toList();
+    private static final List<DiskId> DISKS =
+            IntStream.range(0, 14).mapToObj(i -> new DiskId("n" + i)).toList();
     private static final List<ChunkPlaced> PLACED =
             List.of(
                     new ChunkPlaced(
-                            CHUNK, "STANDARD", SCHEME, 1, 1000, 100, NODES, 1, 60_000, List.of()));
+                            CHUNK, "STANDARD", SCHEME, 1, 1000, 100, DISKS, 1, 60_000, List.of()));
     private static final long LATER_MS = 2 * InterruptedWrites.AGE_MIN.toMillis();
 
     private final List<ShardEvent> reported = new ArrayList<>();
@@ -56,7 +56,7 @@ class InterruptedWritesTest {
 
         assertThat(reported)
                 .hasOnlyElementsOfType(ShardEvent.ShardMissing.class)
-                .extracting(event -> event.shard().index() + " on " + event.node().value())
+                .extracting(event -> event.shard().index() + " on " + event.disk().value())
                 .containsExactly("12 on n12", "13 on n13");
     }
 
@@ -67,7 +67,7 @@ class InterruptedWritesTest {
     }
 
     @Test
-    void postponesAChunkWhoseNodeIsDownOrWhoseWriteMayBeInFlight() throws InterruptedException {
+    void postponesAChunkWhoseDiskIsDownOrWhoseWriteMayBeInFlight() throws InterruptedException {
         assertThat(check(new Cluster(12, 12, ShardFailure.UNAVAILABLE), LATER_MS))
                 .isEqualTo(PLACED);
         assertThat(check(new Cluster(12, 12, ShardFailure.NOT_FOUND), 2)).isEqualTo(PLACED);
@@ -85,26 +85,26 @@ class InterruptedWritesTest {
         @Override
         public List<ChunkLocation> locate(StreamId stream, int firstChunk, int chunkCount) {
             List<ShardLocation> shards =
-                    IntStream.range(0, NODES.size())
-                            .mapToObj(i -> new ShardLocation(i, NODES.get(i), i < acknowledged))
+                    IntStream.range(0, DISKS.size())
+                            .mapToObj(i -> new ShardLocation(i, DISKS.get(i), i < acknowledged))
                             .toList();
             ChunkHealth health = new ChunkHealth(List.of(), acknowledged);
             return List.of(new ChunkLocation(CHUNK, "STANDARD", SCHEME, 1000, 100, shards, health));
         }
 
         @Override
-        public Optional<NodeInfo> node(NodeId id) {
+        public Optional<DiskInfo> disk(DiskId id) {
             return Optional.of(
-                    new NodeInfo(
+                    new DiskInfo(
                             id,
-                            new NodeLocation("dc", "r"),
-                            new NodeEndpoint("h", 1),
+                            new DiskLocation("dc", "r"),
+                            new DiskEndpoint("h", 1),
                             100,
-                            NodeHealth.HEALTHY));
+                            DiskHealth.HEALTHY));
         }
 
         @Override
-        public CompletableFuture<ShardStat> stat(NodeInfo node, ShardId id) {
+        public CompletableFuture<ShardStat> stat(DiskInfo disk, ShardId id) {
             return id.index() < onDisk
                     ? CompletableFuture.completedFuture(
                             new ShardStat(100, Bytes.copyOf(new byte[32])))
@@ -118,18 +118,18 @@ class InterruptedWritesTest {
 
         @Override
         public CompletableFuture<Void> put(
-                NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
+                DiskInfo disk, ShardId id, ByteBuf payload, Bytes blake3) {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax) {
+        public ShardUpload open(DiskInfo disk, ShardId id, int lengthBytesMax) {
             throw new UnsupportedOperationException();
         }
 
         @Override
         public CompletableFuture<ByteBuf> get(
-                NodeInfo node, ShardId id, int offset, int lengthBytes) {
+                DiskInfo disk, ShardId id, int offset, int lengthBytes) {
             throw new UnsupportedOperationException();
         }
     }

@@ -206,7 +206,7 @@ public final class Machine implements AutoCloseable {
         probes.listen(started::update);
         started.update();
         departure.attach(new Parts(started, replicas, connected));
-        startup.await(() -> retireNodes(connected));
+        startup.await(() -> retireDisks(connected));
         ClusterView cluster = connected.cluster();
         probes.setWriteShare(() -> started.writeShare(cluster));
         started.awaitWritable(CONSOLE_DELAY_MAX);
@@ -379,10 +379,10 @@ public final class Machine implements AutoCloseable {
                 });
     }
 
-    private Optional<String> retireNodes(ProcessContext connected) {
+    private Optional<String> retireDisks(ProcessContext connected) {
         try {
             logUsers.add(
-                    new NodeRetirements(
+                    new DiskRetirements(
                             files.roster(), connected.cluster(), connected.foregroundLog()));
             return Optional.empty();
         } catch (KafkaException | LogUnavailableException e) {
@@ -394,7 +394,7 @@ public final class Machine implements AutoCloseable {
     private void onRound() {
         MachineRoles running = roles;
         if (running != null) {
-            running.checkNodes();
+            running.checkDisks();
             running.checkRejoined();
         }
         disklessRounds =

@@ -26,7 +26,7 @@ final class MachinePlan {
     private static final String ORIGIN = "server";
 
     /** The default of {@code disk.freeMin}. */
-    private static final long NODE_FREE_BYTES_MIN = 64L << 20;
+    private static final long DISK_FREE_BYTES_MIN = 64L << 20;
 
     private final CyxConfig given;
     private final ConfigLoader base;
@@ -131,19 +131,19 @@ final class MachinePlan {
                 .load();
     }
 
-    CyxConfig node(Disk disk) throws IOException {
+    CyxConfig disk(Disk disk) throws IOException {
         MachineEntry self = roster.self();
         String id = disk.name().toString();
-        // The node may share its file system with a log replica, and must stop filling it first.
+        // The disk may share its file system with a log replica, and must stop filling it first.
         long logFreeMin =
                 BrokerDisk.freeBytesMin(
                         Files.getFileStore(disk.root()).getTotalSpace(),
                         given.kafka().diskFreeMin().bytes());
-        return listening(PeerRole.DISK, id, self.ports().node(disk.number()))
+        return listening(PeerRole.DISK, id, self.ports().disk(disk.number()))
                 .set("disk.id", id, ORIGIN)
                 .setIfAbsent(
                         "disk.freeMin",
-                        String.valueOf(Math.max(NODE_FREE_BYTES_MIN, 2 * logFreeMin)))
+                        String.valueOf(Math.max(DISK_FREE_BYTES_MIN, 2 * logFreeMin)))
                 .set("machine.name", self.name(), ORIGIN)
                 .set("disk.fileSystem", self.disk(disk.number()).orElseThrow().fileSystem(), ORIGIN)
                 .load();

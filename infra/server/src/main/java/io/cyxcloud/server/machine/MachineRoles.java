@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.machine.core.Retirement;
 import io.cyxcloud.machine.disk.Disk;
@@ -28,7 +28,7 @@ import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.runtime.metrics.HealthChecks;
 import io.cyxcloud.runtime.process.StartupWatch;
-import io.cyxcloud.server.roles.NodeRole;
+import io.cyxcloud.server.roles.DiskRole;
 import io.cyxcloud.server.roles.RoleKind;
 import java.io.IOException;
 import java.time.Duration;
@@ -175,7 +175,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     }
 
     /** Reports the disks whose nodes have failed. Does not block. */
-    synchronized void checkNodes() {
+    synchronized void checkDisks() {
         if (disks.hasStalled()) {
             BoundedRocksDb.replaceBlockedThreads();
         }
@@ -216,7 +216,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
         StorageClass standard = cluster.fit(StorageClass.STANDARD);
         long diskCount =
                 disks.forShards().stream()
-                        .flatMap(disk -> map.node(disk.name().node()).stream())
+                        .flatMap(disk -> map.disk(disk.name().id()).stream())
                         .filter(node -> node.adminState() == null && !node.full())
                         .count();
         return new WriteShare(
@@ -235,7 +235,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                 disks.healthy().stream()
                         .filter(disk ->
                                 disks.isMetadataOnly(disk)
-                                        || map.node(disk.name().node())
+                                        || map.disk(disk.name().id())
                                                 .filter(node ->
                                                         !node.hasAdminState(AdminStateKind.REMOVED))
                                                 .isPresent())
@@ -303,14 +303,14 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     }
 
     private AutoCloseable startNode(Disk disk) throws Exception {
-        NodeId id = disk.name().node();
+        DiskId id = disk.name().id();
         // The two nodes change places in one step, so that the scheme stays the same.
         await(() ->
                 Retirement.pending(roster.current(), context.cluster().map()).stream()
                         .filter(retirement -> id.equals(retirement.successor()))
                         .findFirst()
-                        .map(old -> "%s is replacing %s".formatted(id, old.node())));
-        return NodeRole.startOnLabelledDisk(plan.node(disk), context, disk.shards());
+                        .map(old -> "%s is replacing %s".formatted(id, old.id())));
+        return DiskRole.startOnLabelledDisk(plan.disk(disk), context, disk.shards());
     }
 
     /** The scheme follows the cluster map, so earlier objects would get less redundancy. */
@@ -337,7 +337,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private Optional<String> lostNodeInUse() {
         ClusterMap map = context.cluster().map();
         return Retirement.pending(roster.current(), map).stream()
-                .flatMap(retirement -> map.node(retirement.node()).stream())
+                .flatMap(retirement -> map.disk(retirement.id()).stream())
                 .filter(node -> node.health().acceptsShards())
                 .findFirst()
                 .map(node -> "the lost disk " + node.id() + " is being removed");
@@ -358,14 +358,14 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private boolean isSilent(Disk disk) {
         return context.cluster()
                 .map()
-                .node(disk.name().node())
+                .disk(disk.name().id())
                 .map(node ->
-                        node.health() == NodeHealth.SUSPECTED || node.health() == NodeHealth.FAILED)
+                        node.health() == DiskHealth.SUSPECTED || node.health() == DiskHealth.FAILED)
                 .orElse(true);
     }
 
     private boolean isInClusterMap(Disk disk) {
-        return context.cluster().map().node(disk.name().node()).isPresent();
+        return context.cluster().map().disk(disk.name().id()).isPresent();
     }
 
     private synchronized boolean isNodeRunning(Disk disk) {

@@ -48,8 +48,8 @@ final class PortChoice {
     /** Checks the ports that a machine with these disks listens on. */
     static void requireFree(String host, PortBlock block, List<DiskEntry> disks) {
         IntStream.concat(
-                        IntStream.range(block.first(), block.node(1)),
-                        disks.stream().mapToInt(disk -> block.node(disk.number())))
+                        IntStream.range(block.first(), block.disk(1)),
+                        disks.stream().mapToInt(disk -> block.disk(disk.number())))
                 .forEach(port -> requireFree(host, port, "--set machine.port=PORT"));
     }
 

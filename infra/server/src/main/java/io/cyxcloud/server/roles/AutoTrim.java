@@ -1,6 +1,6 @@
 package io.cyxcloud.server.roles;
 
-import io.cyxcloud.admin.status.NodeSpaceReader;
+import io.cyxcloud.admin.status.DiskSpaceReader;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.placement.api.CommandLog;
@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@code history.autoTrimPercent}. While the nodes are nearly full, it appends the same
+ * Implements {@code history.autoTrimPercent}. While the disks are nearly full, it appends the same
  * command as {@code cyxcloud trim-history}. Every placement instance runs it, because duplicate
  * trims are harmless. Runs on its own thread.
  */
@@ -35,7 +35,7 @@ final class AutoTrim implements AutoCloseable {
 
     private void run() throws InterruptedException {
         do {
-            try (NodeSpaceReader space = new NodeSpaceReader(kafka)) {
+            try (DiskSpaceReader space = new DiskSpaceReader(kafka)) {
                 follow(space);
             } catch (RuntimeException e) {
                 LOG.warn("automatic history trim failed, retrying: {}", e.toString());
@@ -43,7 +43,7 @@ final class AutoTrim implements AutoCloseable {
         } while (thread.pause(PERIOD));
     }
 
-    private void follow(NodeSpaceReader space) throws InterruptedException {
+    private void follow(DiskSpaceReader space) throws InterruptedException {
         boolean trimming = false;
         do {
             boolean before = trimming;

@@ -12,7 +12,7 @@ import java.net.URI;
 
 /**
  * A gateway private to this process. It listens on loopback, accepts a root key generated for it,
- * and exchanges shards directly with the nodes. It leaves shared background work, such as bucket
+ * and exchanges shards directly with the disks. It leaves shared background work, such as bucket
  * log delivery, to the cluster's gateways.
  */
 public final class EmbeddedGateway implements AutoCloseable {

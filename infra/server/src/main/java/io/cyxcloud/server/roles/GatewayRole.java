@@ -160,18 +160,18 @@ final class GatewayRole {
             CloseableStack parts)
             throws IOException {
         GatewayConfig gateway = gateway(config, root);
-        ShardClient nodes = parts.add(NetSection.client(config, context));
+        ShardClient disks = parts.add(NetSection.client(config, context));
         Metadata metadata = context.metadata(config);
         awaitMetadata(metadata, context.startup());
         if (config.net().transport() != Transport.QUIC) { // Idle QUIC connections close in seconds.
-            parts.add(NetSection.connectAhead(nodes, context));
+            parts.add(NetSection.connectAhead(disks, context));
         }
         BrokerDiskGate gate = parts.add(new BrokerDiskGate(config.kafka()));
         DataPath path =
                 dataPath(
                         config,
                         context,
-                        parts.add(UnreachableNodeReporter.wrap(nodes, context, RoleKind.GATEWAY)),
+                        parts.add(UnreachableDiskReporter.wrap(disks, context, RoleKind.GATEWAY)),
                         keys,
                         gate,
                         "gateway-" + gateway.port());
@@ -333,7 +333,7 @@ final class GatewayRole {
 
     /**
      * The cluster map cannot show that the log accepts no writes, because it changes through the
-     * log. The heartbeats of this process's nodes reveal it, also on an idle cluster.
+     * log. The heartbeats of this process's disks reveal it, also on an idle cluster.
      */
     private static Optional<String> logProblem(ProcessContext context, BrokerDiskGate gate) {
         if (gate.isFull()) {

@@ -9,9 +9,9 @@ import io.cyxcloud.backup.checkpoint.CheckpointLoop;
 import io.cyxcloud.backup.checkpoint.FileReencodingTask;
 import io.cyxcloud.backup.checkpoint.LeaderTask;
 import io.cyxcloud.backup.files.ClusterFiles;
-import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.format.Checkpoints;
-import io.cyxcloud.backup.purge.ErasureTask;
+import io.cyxcloud.backup.purge.PurgeTask;
 import io.cyxcloud.backup.purge.StorePurgeAgent;
 import io.cyxcloud.backup.purge.core.InstanceNames;
 import io.cyxcloud.placement.api.QueryEndpoint;
@@ -124,7 +124,7 @@ final class PlacementRole {
                                 context::staleCopy));
         List<LeaderTask> tasks =
                 List.of(
-                        new ErasureTask(config, context, agent),
+                        new PurgeTask(config, context, agent),
                         new FileReencodingTask(
                                 files, context.cluster()::map, config.repair().reencodeAfter()));
         CheckpointLoop loop =
@@ -165,7 +165,7 @@ final class PlacementRole {
             parts.add(new RetentionBackstop(context.kafka()));
             Checkpoints checkpoints =
                     Checkpoints.ofCurrentLog(
-                            parts.add(NodeBackup.ofProcess(config, context)), context.kafka());
+                            parts.add(DiskBackup.ofProcess(config, context)), context.kafka());
             service =
                     parts.add(
                             PlacementService.start(

@@ -1,6 +1,6 @@
 package io.cyxcloud.server.roles;
 
-import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.DiskEndpoint;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.sections.TlsSection;
 import io.cyxcloud.runtime.context.CloseableStack;
@@ -25,7 +25,7 @@ final class RelayRole {
             Relay relay =
                     parts.add(
                             new Relay(
-                                    new NodeEndpoint(
+                                    new DiskEndpoint(
                                             config.machine().roleAddress(),
                                             config.machine().portOr(CyxConfig.Relay.PORT)),
                                     RelayLimits.of(config.relay().connectionsMax()),

@@ -52,7 +52,7 @@ final class RepairRole {
         DataFormat.REPAIR.require(config.machine().repairDir());
         CloseableStack parts = new CloseableStack();
         try {
-            ShardClient nodes = parts.add(NetSection.client(config, context));
+            ShardClient disks = parts.add(NetSection.client(config, context));
             Metadata metadata = context.metadata(config);
             ChunkDirectory directory = new PlacedChunkDirectory(context.cluster(), metadata);
             RepairService service =
@@ -65,8 +65,8 @@ final class RepairRole {
                                     metadata,
                                     context.cluster()::map,
                                     parts.add(
-                                            UnreachableNodeReporter.wrap(
-                                                    nodes, context, RoleKind.REPAIR)),
+                                            UnreachableDiskReporter.wrap(
+                                                    disks, context, RoleKind.REPAIR)),
                                     context.traces()
                                             .ofRepair(
                                                     new RepairMeters(
@@ -77,7 +77,7 @@ final class RepairRole {
                             context.kafka(),
                             context.backgroundLog(),
                             directory,
-                            ShardTransport.of(nodes)));
+                            ShardTransport.of(disks)));
             parts.add(
                     context.healthChecks()
                             .register(

@@ -120,7 +120,7 @@ public enum RoleKind {
                     throw new IllegalArgumentException(
                             "a " + command() + " must run in its own process");
             case METADATA -> PlacementRole.start(config, context);
-            case DISK -> NodeRole.start(config, context);
+            case DISK -> DiskRole.start(config, context);
             case REPAIR -> RepairRole.start(config, context);
             case GATEWAY -> GatewayRole.start(config, context);
             case WORKER -> WorkerRole.start(config, context);

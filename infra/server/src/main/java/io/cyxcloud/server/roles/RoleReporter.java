@@ -1,8 +1,8 @@
 package io.cyxcloud.server.roles;
 
+import io.cyxcloud.events.disk.RoleReport;
+import io.cyxcloud.events.disk.RoleReport.RoleReadiness;
 import io.cyxcloud.events.log.EventLog;
-import io.cyxcloud.events.node.RoleReport;
-import io.cyxcloud.events.node.RoleReport.RoleReadiness;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.jobs.engine.PollLoop;

@@ -34,7 +34,7 @@ final class WorkerStorage implements AutoCloseable {
     private final ProcessContext context;
     private final Credentials credentials;
     private final CloseableStack opened = new CloseableStack();
-    private final ShardClient nodes;
+    private final ShardClient disks;
     private final ReadThroughSources sources;
     private @Nullable DataPath path; // guarded by this
 
@@ -48,7 +48,7 @@ final class WorkerStorage implements AutoCloseable {
                         Credential.root(
                                 root.accessKey(), root.secret(), RootCredentials.OWNER_ID, "root"),
                         new SecretCipher(context.keys(config)));
-        this.nodes = opened.add(context.shardClient(config));
+        this.disks = opened.add(context.shardClient(config));
         this.sources =
                 opened.add(
                         new ReadThroughSources(
@@ -65,7 +65,7 @@ final class WorkerStorage implements AutoCloseable {
                     GatewayRole.dataPath(
                             config,
                             context,
-                            ShardTransport.of(nodes),
+                            ShardTransport.of(disks),
                             context.keys(config),
                             gate,
                             RoleKind.WORKER.command());

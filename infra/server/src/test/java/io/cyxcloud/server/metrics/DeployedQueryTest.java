@@ -7,11 +7,11 @@ import io.cyxcloud.admin.status.core.ClusterStatus;
 import io.cyxcloud.admin.status.core.HealthVerdict;
 import io.cyxcloud.admin.status.core.LogRates;
 import io.cyxcloud.admin.status.core.RedundancySummary;
-import io.cyxcloud.backup.purge.core.PendingErasures;
+import io.cyxcloud.backup.purge.core.PendingPurges;
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
@@ -95,9 +95,9 @@ class DeployedQueryTest {
                 gateway.onCompleted(request("", error.status(), error.code(), false));
             }
             gateway.onCompleted(request("", 200, "", true));
-            NodeMeters node = new NodeMeters(group, new NodeId("n1"));
+            DiskMeters disk = new DiskMeters(group, new DiskId("n1"));
             for (ShardOperation operation : ShardOperation.values()) {
-                node.onCompleted(operation, null, 0, 1);
+                disk.onCompleted(operation, null, 0, 1);
             }
             PlacementMeters placement = new PlacementMeters(group);
             for (QueryListener.Outcome outcome : QueryListener.Outcome.values()) {
@@ -166,7 +166,7 @@ class DeployedQueryTest {
                                         List.of())),
                         0),
                 null,
-                new PendingErasures(1, 1_000, 60_000, "", List.of()),
+                new PendingPurges(1, 1_000, 60_000, "", List.of()),
                 List.of(),
                 0,
                 0,

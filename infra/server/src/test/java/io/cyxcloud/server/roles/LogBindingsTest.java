@@ -41,7 +41,7 @@ class LogBindingsTest {
     }
 
     @Test
-    void aFailedDiskStopsOnlyANodeWithoutAnother(@TempDir Path working) throws IOException {
+    void aFailedDriveStopsOnlyADiskWithoutAnother(@TempDir Path working) throws IOException {
         Path unreadable = Files.createFile(working.resolve("file"));
         Path readOnly = Path.of("/proc/self");
         assertThatThrownBy(() -> log.bind("new", List.of(unreadable, readOnly)))

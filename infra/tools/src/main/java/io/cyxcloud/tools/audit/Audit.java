@@ -2,7 +2,7 @@ package io.cyxcloud.tools.audit;
 
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.NoSuchBucketException;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * A read-only audit that compares objects, metadata and disks. It checks both directions: shards
- * that metadata expects must be on the nodes, and shards on the nodes must be in metadata. Every
+ * that metadata expects must be on the disks, and shards on the disks must be in metadata. Every
  * finding is rechecked before it is reported.
  *
  * <p>Objects, chunks and inventories are read in pages, with a bounded number of concurrent
@@ -57,9 +57,9 @@ public final class Audit {
 
     private final Metadata metadata;
     private final BucketStreamScanner scanner;
-    private final NodeShards nodes;
+    private final DiskShards disks;
     private final StreamAudit streams;
-    private final NodeAudit inventories;
+    private final DiskAudit inventories;
     private final AuditCounts counts = new AuditCounts();
     private final Findings findings = Findings.perUse();
     private final Consumer<Result> progress;
@@ -67,7 +67,7 @@ public final class Audit {
     /**
      * Creates an audit. The caller keeps ownership of the metadata and shard clients.
      *
-     * @param deep whether nodes read and verify every byte of referenced shards
+     * @param deep whether disks read and verify every byte of referenced shards
      * @param progress called about once per second
      */
     public Audit(
@@ -78,13 +78,13 @@ public final class Audit {
             Consumer<Result> progress) {
         this.metadata = metadata;
         this.scanner = new BucketStreamScanner(metadata);
-        this.nodes = new NodeShards(client, map);
-        this.streams = new StreamAudit(metadata, nodes, counts, deep);
-        this.inventories = new NodeAudit(metadata, nodes, counts);
+        this.disks = new DiskShards(client, map);
+        this.streams = new StreamAudit(metadata, disks, counts, deep);
+        this.inventories = new DiskAudit(metadata, disks, counts);
         this.progress = progress;
     }
 
-    /** Audits all buckets and all node inventories. */
+    /** Audits all buckets and all disk inventories. */
     public Result all() throws InterruptedException {
         Stream<BucketRow> buckets =
                 metadata.bucketPages(new FindBuckets("", "", null, BUCKETS_PER_PAGE))
@@ -93,7 +93,7 @@ public final class Audit {
                         .flatMap(listed -> metadata.resolve(listed.name()).stream());
         return run(
                 Stream.concat(Stream.of(BucketRow.SYSTEM), buckets).iterator(),
-                nodes.map().nodes());
+                disks.map().disks());
     }
 
     /** Audits the streams that one bucket references. */
@@ -101,7 +101,7 @@ public final class Audit {
         return run(List.of(bucket).iterator(), List.of());
     }
 
-    private Result run(Iterator<BucketRow> buckets, List<NodeInfo> members)
+    private Result run(Iterator<BucketRow> buckets, List<DiskInfo> members)
             throws InterruptedException {
         try (AuditWorkerPool workers = newWorkerPool()) {
             AuditVisitor listed = new AuditVisitor(workers);
@@ -114,8 +114,8 @@ public final class Audit {
                     // the bucket was deleted during the audit
                 }
             }
-            for (NodeInfo member : members) {
-                if (nodes.shouldQuery(member.id())) {
+            for (DiskInfo member : members) {
+                if (disks.shouldQuery(member.id())) {
                     workers.run(() -> inventories.check(member.id(), findings));
                 }
             }
@@ -126,15 +126,15 @@ public final class Audit {
         if (findings.count() > 0) {
             recheck(confirmed);
         }
-        nodes.skipped().findings(nodes.map(), !members.isEmpty()).forEach(confirmed::add);
+        disks.skipped().findings(disks.map(), !members.isEmpty()).forEach(confirmed::add);
         return result(confirmed.all(), complete);
     }
 
     private void recheck(Findings confirmed) throws InterruptedException {
         Thread.sleep(RECHECK_DELAY);
-        nodes.resetUnresponsive();
+        disks.resetUnresponsive();
         FindingRechecker recheck =
-                new FindingRechecker(new ClusterRecheckSources(metadata, scanner, nodes));
+                new FindingRechecker(new ClusterRecheckSources(metadata, scanner, disks));
         try (AuditWorkerPool workers = newWorkerPool()) {
             for (Finding finding : findings.all()) {
                 workers.run(() -> recheck.recheck(finding).forEach(confirmed::add));

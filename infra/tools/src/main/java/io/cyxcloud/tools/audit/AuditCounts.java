@@ -10,7 +10,7 @@ final class AuditCounts {
     /** Shards of streams that objects reference. */
     final LongAdder shards = new LongAdder();
 
-    /** Entries of the nodes' inventories. */
+    /** Entries of the disks' inventories. */
     final LongAdder inventoried = new LongAdder();
 
     final LongAdder bytesRead = new LongAdder();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * submits tasks.
  */
 final class AuditWorkerPool implements AutoCloseable {
-    /** Tasks spend most of their time waiting for metadata and nodes. */
+    /** Tasks spend most of their time waiting for metadata and disks. */
     private static final int CONCURRENCY = 16;
 
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the streams that a bucket references: those of all object versions and of the parts of
- * in-progress uploads. Streams that only history references are not listed; the node audit covers
+ * in-progress uploads. Streams that only history references are not listed; the disk audit covers
  * them. Blocking and thread-safe. Holds one page in memory.
  */
 final class BucketStreamScanner {

@@ -4,7 +4,7 @@ import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.shardstore.protocol.ShardException;
@@ -13,7 +13,7 @@ import io.cyxcloud.tools.audit.core.StreamUse;
 import java.util.Optional;
 
 /** Queries the live cluster to recheck audit findings. Blocking and thread-safe. */
-record ClusterRecheckSources(Metadata metadata, BucketStreamScanner walk, NodeShards nodes)
+record ClusterRecheckSources(Metadata metadata, BucketStreamScanner walk, DiskShards disks)
         implements FindingRechecker.Sources {
     @Override
     public boolean isNeeded(StreamUse use) {
@@ -26,19 +26,19 @@ record ClusterRecheckSources(Metadata metadata, BucketStreamScanner walk, NodeSh
     }
 
     @Override
-    public Optional<HeldShard> held(NodeId node, ShardId shard) {
-        return NodeAudit.known(metadata, node).find(shard);
+    public Optional<HeldShard> held(DiskId disk, ShardId shard) {
+        return DiskAudit.known(metadata, disk).find(shard);
     }
 
     @Override
-    public Optional<ShardStat> stat(NodeId node, ShardId shard) {
-        return nodes.stat(node, shard);
+    public Optional<ShardStat> stat(DiskId disk, ShardId shard) {
+        return disks.stat(disk, shard);
     }
 
     @Override
-    public boolean isIntact(NodeId node, ShardId shard) {
+    public boolean isIntact(DiskId disk, ShardId shard) {
         try {
-            var _ = nodes.verify(node, shard);
+            var _ = disks.verify(disk, shard);
             return true;
         } catch (ShardException e) { // CORRUPT or NOT_FOUND
             return false;
@@ -47,6 +47,6 @@ record ClusterRecheckSources(Metadata metadata, BucketStreamScanner walk, NodeSh
 
     @Override
     public ClusterMap map() {
-        return nodes.map();
+        return disks.map();
     }
 }

@@ -1,7 +1,7 @@
 package io.cyxcloud.tools.audit;
 
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.shardstore.reconcile.core.Difference;
 import io.cyxcloud.shardstore.reconcile.core.Difference.Absent;
 import io.cyxcloud.shardstore.reconcile.core.Difference.SizeMismatch;
@@ -16,28 +16,28 @@ import org.jspecify.annotations.Nullable;
 final class Differences {
     private Differences() {}
 
-    static Finding finding(@Nullable StreamUse use, NodeId node, Difference difference) {
+    static Finding finding(@Nullable StreamUse use, DiskId disk, Difference difference) {
         return switch (difference) {
             case Absent absent ->
                     Finding.ofShard(
                             FindingKind.SHARD_ABSENT,
                             use,
                             absent.shard(),
-                            node,
+                            disk,
                             "not on its disks");
             case Uncounted uncounted ->
                     Finding.ofShard(
                             FindingKind.SHARD_UNCOUNTED,
                             use,
                             uncounted.shard(),
-                            node,
+                            disk,
                             "last known state: " + stateName(uncounted.recordedState()));
             case SizeMismatch misfit ->
                     Finding.ofShard(
                             FindingKind.SHARD_WRONG_SIZE,
                             use,
                             misfit.shard(),
-                            node,
+                            disk,
                             misfit.onDisk().sizeBytes() + " bytes, expected " + misfit.sizeBytes());
         };
     }

@@ -5,7 +5,7 @@ import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.shardstore.protocol.ShardStat;
@@ -32,22 +32,22 @@ final class FindingRechecker {
         /** Returns the current chunk at this position, or empty if there is none. */
         Optional<ChunkLocation> chunk(ChunkId chunk);
 
-        /** Returns the shard's entry in metadata's per-node index. */
-        Optional<HeldShard> held(NodeId node, ShardId shard);
+        /** Returns the shard's entry in metadata's per-disk index. */
+        Optional<HeldShard> held(DiskId disk, ShardId shard);
 
         /**
-         * Returns the shard's status on the node.
+         * Returns the shard's status on the disk.
          *
-         * @throws NodeShards.UnresponsiveNodeException if the node does not respond
+         * @throws DiskShards.UnresponsiveDiskException if the disk does not respond
          */
-        Optional<ShardStat> stat(NodeId node, ShardId shard);
+        Optional<ShardStat> stat(DiskId disk, ShardId shard);
 
         /**
-         * Makes the node read the entire shard. Returns false if it is corrupt or missing.
+         * Makes the disk read the entire shard. Returns false if it is corrupt or missing.
          *
-         * @throws NodeShards.UnresponsiveNodeException if the node does not respond
+         * @throws DiskShards.UnresponsiveDiskException if the disk does not respond
          */
-        boolean isIntact(NodeId node, ShardId shard);
+        boolean isIntact(DiskId disk, ShardId shard);
 
         ClusterMap map();
     }
@@ -61,20 +61,20 @@ final class FindingRechecker {
     /** Returns the findings to report, or an empty list if the difference is gone. */
     List<Finding> recheck(Finding finding) {
         ChunkId chunk = finding.chunk();
-        NodeId node = finding.node();
+        DiskId disk = finding.disk();
         try {
             return switch (finding.kind()) {
                 // a late acknowledgement cannot explain corruption
                 case SHARD_CORRUPT -> List.of(finding);
-                case DISK_UNRESPONSIVE -> List.of(finding); // the node's shards were not compared
+                case DISK_UNRESPONSIVE -> List.of(finding); // the disk's shards were not compared
                 case CHUNK_UNKNOWN, BELOW_QUORUM, INCOMPLETE, MISPLACED, OUTSIDE_REGION ->
                         chunk == null ? List.of(finding) : ofChunk(finding.use(), chunk);
                 case SHARD_ABSENT, SHARD_UNCOUNTED, SHARD_WRONG_SIZE ->
-                        chunk == null || node == null
+                        chunk == null || disk == null
                                 ? List.of(finding)
-                                : ofShard(finding.use(), new ShardId(chunk, finding.index()), node);
+                                : ofShard(finding.use(), new ShardId(chunk, finding.index()), disk);
             };
-        } catch (NodeShards.UnresponsiveNodeException e) {
+        } catch (DiskShards.UnresponsiveDiskException e) {
             return List.of(finding); // the finding could not be disproved
         } catch (NoSuchBucketException e) {
             return List.of();
@@ -96,18 +96,18 @@ final class FindingRechecker {
      * A shard recorded as gone may have been reported corrupt. If it is corrupt, disk and metadata
      * agree.
      */
-    private boolean isConfirmedCorrupt(NodeId node, Difference difference) {
+    private boolean isConfirmedCorrupt(DiskId disk, Difference difference) {
         return difference instanceof Uncounted uncounted
-                && isRecordedAsGone(node, uncounted)
-                && !sources.isIntact(node, uncounted.shard());
+                && isRecordedAsGone(disk, uncounted)
+                && !sources.isIntact(disk, uncounted.shard());
     }
 
-    private boolean isRecordedAsGone(NodeId node, Uncounted uncounted) {
+    private boolean isRecordedAsGone(DiskId disk, Uncounted uncounted) {
         if (uncounted.recordedState() != null) {
             return uncounted.recordedState() == ShardState.GONE;
         }
         // chunk locations omit shards that are gone, so use the index
-        return sources.held(node, uncounted.shard())
+        return sources.held(disk, uncounted.shard())
                 .filter(held -> held.state() == ShardState.GONE)
                 .isPresent();
     }
@@ -116,7 +116,7 @@ final class FindingRechecker {
      * Queries metadata before the disk: a shard that metadata expects must have been written
      * earlier.
      */
-    private List<Finding> ofShard(@Nullable StreamUse use, ShardId shard, NodeId node) {
+    private List<Finding> ofShard(@Nullable StreamUse use, ShardId shard, DiskId disk) {
         if (use != null && !sources.isNeeded(use)) {
             return List.of();
         }
@@ -129,13 +129,13 @@ final class FindingRechecker {
         // for referenced shards use the chunk location, because the index may be wrong
         Optional<HeldShard> known =
                 use == null
-                        ? sources.held(node, shard)
-                        : location.flatMap(found -> StreamAudit.held(found, shard, node));
-        Optional<ShardStat> onDisk = sources.stat(node, shard);
+                        ? sources.held(disk, shard)
+                        : location.flatMap(found -> StreamAudit.held(found, shard, disk));
+        Optional<ShardStat> onDisk = sources.stat(disk, shard);
         Optional<Difference> difference =
                 new ShardPair(shard, onDisk.orElse(null), known.orElse(null)).difference();
-        if (difference.isPresent() && !isConfirmedCorrupt(node, difference.get())) {
-            return List.of(Differences.finding(use, node, difference.get()));
+        if (difference.isPresent() && !isConfirmedCorrupt(disk, difference.get())) {
+            return List.of(Differences.finding(use, disk, difference.get()));
         }
         if (use != null) {
             return check(use, shard.chunk(), location);

@@ -6,7 +6,7 @@ import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.Metadata;
@@ -29,7 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * Audits one stream by comparing its chunk metadata with the shards on the nodes. Blocking and
+ * Audits one stream by comparing its chunk metadata with the shards on the disks. Blocking and
  * thread-safe. Holds a few hundred chunk rows in memory.
  */
 final class StreamAudit {
@@ -37,7 +37,7 @@ final class StreamAudit {
     private static final int PACKS_MAX = 100_000;
 
     private final Metadata metadata;
-    private final NodeShards nodes;
+    private final DiskShards disks;
     private final AuditCounts counts;
     private final boolean deep;
 
@@ -47,11 +47,11 @@ final class StreamAudit {
     /**
      * Creates a stream audit.
      *
-     * @param deep whether nodes read and verify every byte
+     * @param deep whether disks read and verify every byte
      */
-    StreamAudit(Metadata metadata, NodeShards nodes, AuditCounts counts, boolean deep) {
+    StreamAudit(Metadata metadata, DiskShards disks, AuditCounts counts, boolean deep) {
         this.metadata = metadata;
-        this.nodes = nodes;
+        this.disks = disks;
         this.counts = counts;
         this.deep = deep;
     }
@@ -104,30 +104,30 @@ final class StreamAudit {
         List<ChunkLocation> locations = metadata.chunks(stream, first, count);
         Map<Integer, ChunkLocation> byIndex = new HashMap<>();
         locations.forEach(location -> byIndex.put(location.chunk().position(), location));
-        ChunkCheck check = new ChunkCheck(nodes.map());
+        ChunkCheck check = new ChunkCheck(disks.map());
         for (int index = first; index < first + count; index++) {
             check.check(use, new ChunkId(stream, index), byIndex.get(index)).forEach(findings::add);
         }
         counts.chunks.add(count);
         int generation = locations.isEmpty() ? 0 : locations.getFirst().chunk().generation();
         int start = ChunkId.of(stream, generation, first).index();
-        byNode(locations)
-                .forEach((node, held) -> {
-                    if (nodes.shouldQuery(node)) {
-                        check(use, node, ShardRange.ofChunks(stream, start, count), held, findings);
+        byDisk(locations)
+                .forEach((disk, held) -> {
+                    if (disks.shouldQuery(disk)) {
+                        check(use, disk, ShardRange.ofChunks(stream, start, count), held, findings);
                     }
                 });
     }
 
-    private static Map<NodeId, List<HeldShard>> byNode(List<ChunkLocation> locations) {
-        Map<NodeId, List<HeldShard>> byNode = new TreeMap<>();
+    private static Map<DiskId, List<HeldShard>> byDisk(List<ChunkLocation> locations) {
+        Map<DiskId, List<HeldShard>> byDisk = new TreeMap<>();
         for (ChunkLocation location : locations) {
             for (ShardLocation shard : location.shards()) {
-                byNode.computeIfAbsent(shard.node(), _ -> new ArrayList<>())
+                byDisk.computeIfAbsent(shard.disk(), _ -> new ArrayList<>())
                         .add(held(location, shard));
             }
         }
-        return byNode;
+        return byDisk;
     }
 
     private static HeldShard held(ChunkLocation location, ShardLocation shard) {
@@ -138,42 +138,42 @@ final class StreamAudit {
                 location.shardSizeBytes());
     }
 
-    /** Returns the location's entry for a shard on a node, if there is one. */
-    static Optional<HeldShard> held(ChunkLocation location, ShardId shard, NodeId node) {
+    /** Returns the location's entry for a shard on a disk, if there is one. */
+    static Optional<HeldShard> held(ChunkLocation location, ShardId shard, DiskId disk) {
         return location.shards().stream()
-                .filter(found -> found.index() == shard.index() && found.node().equals(node))
+                .filter(found -> found.index() == shard.index() && found.disk().equals(disk))
                 .findFirst()
                 .map(found -> held(location, found));
     }
 
     private void check(
-            StreamUse use, NodeId node, ShardRange range, List<HeldShard> held, Findings findings) {
+            StreamUse use, DiskId disk, ShardRange range, List<HeldShard> held, Findings findings) {
         try {
             PairedInventories pairs =
-                    new PairedInventories(nodes.list(node, range), held.iterator());
+                    new PairedInventories(disks.list(disk, range), held.iterator());
             while (pairs.hasNext()) {
                 ShardPair pair = pairs.next();
                 counts.shards.increment();
                 pair.difference()
-                        .map(difference -> Differences.finding(use, node, difference))
-                        .ifPresentOrElse(findings::add, () -> read(use, node, pair, findings));
+                        .map(difference -> Differences.finding(use, disk, difference))
+                        .ifPresentOrElse(findings::add, () -> read(use, disk, pair, findings));
             }
-        } catch (NodeShards.UnresponsiveNodeException e) {
-            findings.add(Finding.ofNode(node, String.valueOf(e.getMessage())));
+        } catch (DiskShards.UnresponsiveDiskException e) {
+            findings.add(Finding.ofDisk(disk, String.valueOf(e.getMessage())));
         }
     }
 
-    private void read(StreamUse use, NodeId node, ShardPair pair, Findings findings) {
+    private void read(StreamUse use, DiskId disk, ShardPair pair, Findings findings) {
         if (!deep || pair.onDisk() == null) {
             return;
         }
         try {
-            counts.bytesRead.add(nodes.verify(node, pair.shard()).sizeBytes());
+            counts.bytesRead.add(disks.verify(disk, pair.shard()).sizeBytes());
         } catch (ShardException e) {
             boolean gone = e.failure() == ShardFailure.NOT_FOUND;
             FindingKind kind = gone ? FindingKind.SHARD_ABSENT : FindingKind.SHARD_CORRUPT;
             findings.add(
-                    Finding.ofShard(kind, use, pair.shard(), node, String.valueOf(e.reason())));
+                    Finding.ofShard(kind, use, pair.shard(), disk, String.valueOf(e.reason())));
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Audits the metadata against the nodes' disks. */
+/** Audits the metadata against the disks. */
 @NullMarked
 package io.cyxcloud.tools.audit;
 

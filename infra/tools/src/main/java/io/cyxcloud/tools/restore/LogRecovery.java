@@ -1,6 +1,6 @@
 package io.cyxcloud.tools.restore;
 
-import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.core.LogId;
@@ -136,10 +136,10 @@ public final class LogRecovery {
     }
 
     /** Returns the backup on the disks of stopped servers. A new disk has no shards yet. */
-    public static NodeBackup backupOn(
+    public static DiskBackup backupOn(
             CyxConfig config, List<Disk> disks, boolean isReadOnly, Consumer<String> progress) {
         List<Path> shards = disks.stream().map(Disk::shards).filter(Files::isDirectory).toList();
-        return NodeBackup.ofDisks(config, shards, isReadOnly, progress);
+        return DiskBackup.ofDisks(config, shards, isReadOnly, progress);
     }
 
     /**
@@ -156,7 +156,7 @@ public final class LogRecovery {
         }
         LogId chosen = plan.backup().id();
         List<LogId> others = logsOfOtherBrokers();
-        boolean isExport = !(backups.getFirst() instanceof NodeBackup);
+        boolean isExport = !(backups.getFirst() instanceof DiskBackup);
         if (isExport
                 && !isLogNamed
                 && !others.isEmpty()
@@ -222,7 +222,7 @@ public final class LogRecovery {
     }
 
     private Optional<BackupStore> onDisks() {
-        return backups.stream().filter(NodeBackup.class::isInstance).findFirst();
+        return backups.stream().filter(DiskBackup.class::isInstance).findFirst();
     }
 
     private List<LogId> logsOfOtherBrokers() throws IOException {

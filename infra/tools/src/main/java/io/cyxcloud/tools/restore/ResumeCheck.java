@@ -1,6 +1,6 @@
 package io.cyxcloud.tools.restore;
 
-import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.backup.restore.RestorePlanner;
@@ -33,7 +33,7 @@ public record ResumeCheck(
     public void run(CyxConfig config) throws IOException {
         List<Path> replicas = survivors.stream().map(Disk::log).toList();
         LogRecovery.replayJournals(replicas);
-        try (NodeBackup backup = LogRecovery.backupOn(config, survivors, false, progress)) {
+        try (DiskBackup backup = LogRecovery.backupOn(config, survivors, false, progress)) {
             compare(backup, replicas);
         }
     }
@@ -42,7 +42,7 @@ public record ResumeCheck(
         List<String> doubts = new ArrayList<>();
         boolean isBehind = false;
         try {
-            int count = backup instanceof NodeBackup onDisks ? onDisks.unreadableCount() : 0;
+            int count = backup instanceof DiskBackup onDisks ? onDisks.unreadableCount() : 0;
             if (count > 0) {
                 doubts.add(count + " of its files have too few shards on these disks");
             }

@@ -1,6 +1,6 @@
 package io.cyxcloud.tools.salvage;
 
-import io.cyxcloud.backup.files.NodeFiles;
+import io.cyxcloud.backup.files.DiskFiles;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.core.StoreImage;
@@ -44,7 +44,7 @@ import org.apache.kafka.common.utils.Bytes;
 
 /**
  * The inline objects in the log's backup, whose bytes exist nowhere else, the copies, which no
- * label names, and the erased keys. The commands after the checkpoint are folded as in a replay, in
+ * label names, and the purged keys. The commands after the checkpoint are folded as in a replay, in
  * a temporary directory that is deleted on close. One thread reads the backup; afterwards the
  * instance is thread-safe.
  */
@@ -75,7 +75,7 @@ final class LoggedObjects implements AutoCloseable {
         try {
             // Files with too few shards have no names, so a listing omits them.
             read.unreadableCount =
-                    backup instanceof NodeFiles files ? files.unreadableCount("logs/") : 0;
+                    backup instanceof DiskFiles files ? files.unreadableCount("logs/") : 0;
             if (read.unreadableCount == 0 && LogBackup.logs(backup).isEmpty()) {
                 progress.accept("the disks hold no backup of the log. " + WITHOUT_BACKUP);
                 return read;
@@ -251,13 +251,13 @@ final class LoggedObjects implements AutoCloseable {
                                     body,
                                     version.modifiedMs()));
                 });
-        for (StoredVersions.ErasedKey erased : stored.erasedKeys()) {
-            if (!erased.bucket().equals(SystemBucket.ID) && !erased.bucket().isRetained()) {
-                known.addErasure(
-                        names.get(erased.bucket()),
-                        erased.key(),
-                        erased.atMs(),
-                        erased.remaining());
+        for (StoredVersions.PurgedKey purged : stored.purgedKeys()) {
+            if (!purged.bucket().equals(SystemBucket.ID) && !purged.bucket().isRetained()) {
+                known.addPurge(
+                        names.get(purged.bucket()),
+                        purged.key(),
+                        purged.atMs(),
+                        purged.remaining());
             }
         }
     }

@@ -2,7 +2,7 @@ package io.cyxcloud.tools.salvage;
 
 import static java.util.Objects.requireNonNull;
 
-import io.cyxcloud.backup.files.NodeFiles;
+import io.cyxcloud.backup.files.DiskFiles;
 import io.cyxcloud.backup.files.OfflineDisks;
 import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectBody;
@@ -41,14 +41,14 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
- * Restores objects from the disks of stopped nodes, using the normal read path. Blocking; an
+ * Restores objects from the stopped disks, using the normal read path. Blocking; an
  * instance supports one run.
  */
 public final class Salvage implements AutoCloseable {
     private static final int PARALLELISM = 8;
 
     private final OfflineDisks disks;
-    private final NodeFiles backup;
+    private final DiskFiles backup;
     private final InlineBodies inlineBodies;
     private final StreamLabelScanner scanner;
     private final DataPath path;
@@ -84,7 +84,7 @@ public final class Salvage implements AutoCloseable {
             Consumer<String> progress)
             throws IOException {
         this.disks = OfflineDisks.open(directories, progress);
-        this.backup = NodeFiles.ofDisks(disks, keys);
+        this.backup = DiskFiles.ofDisks(disks, keys);
         this.customerKeys = List.copyOf(customerKeys);
         this.progress = progress;
         this.scanner = new StreamLabelScanner(disks, keys, progress);
@@ -115,7 +115,7 @@ public final class Salvage implements AutoCloseable {
             List<FoundObject> objects =
                     select(
                             selection,
-                            withoutErased(FoundObject.of(copies.otherStreams(), others), logged));
+                            withoutPurged(FoundObject.of(copies.otherStreams(), others), logged));
             progress.accept(
                     "found %,d objects in %,d streams, %,d pack entries and %,d bodies in the log"
                             .formatted(
@@ -146,12 +146,12 @@ public final class Salvage implements AutoCloseable {
         }
     }
 
-    /** The shards of an erased version remain until its erasure has completed. */
-    private static List<FoundObject> withoutErased(List<FoundObject> found, LoggedObjects logged) {
+    /** The shards of a purged version remain until its purge has completed. */
+    private static List<FoundObject> withoutPurged(List<FoundObject> found, LoggedObjects logged) {
         List<FoundObject> objects = new ArrayList<>();
         for (FoundObject object : found) {
             List<FoundVersion> versions =
-                    object.versions().stream().filter(v -> !logged.known().isErased(v)).toList();
+                    object.versions().stream().filter(v -> !logged.known().isPurged(v)).toList();
             if (!versions.isEmpty()) {
                 objects.add(new FoundObject(object.bucket(), object.key(), versions));
             }

@@ -1,4 +1,4 @@
-/** Recovers objects from the nodes' disks when the log and all its exports are lost. */
+/** Recovers objects from the disks when the log and all its exports are lost. */
 @NullMarked
 package io.cyxcloud.tools.salvage;
 

@@ -33,7 +33,7 @@ class AuditPagingTest {
     private final Set<BucketId> listed = new HashSet<>();
 
     @Test
-    @SuppressWarnings("NullAway") // empty buckets and no nodes: the shard client is never used
+    @SuppressWarnings("NullAway") // empty buckets and no disks: the shard client is never used
     void everyBucketIsAudited() throws InterruptedException {
         for (int i = 0; i < BUCKET_COUNT; i++) {
             UUID id = new UUID(0, i);

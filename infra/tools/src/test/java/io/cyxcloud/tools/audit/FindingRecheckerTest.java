@@ -11,11 +11,11 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
@@ -43,10 +43,10 @@ class FindingRecheckerTest {
     private static final int SHARDS = StorageClass.COMPACT.scheme().totalShards();
     private static final int SIZE = 3;
     private static final ShardStat STAT = new ShardStat(SIZE, Bytes.copyOf(new byte[32]));
-    private static final NodeId NODE = node(0);
+    private static final DiskId DISK = disk(0);
 
-    private static NodeId node(int index) {
-        return new NodeId("n" + index);
+    private static DiskId disk(int index) {
+        return new DiskId("n" + index);
     }
 
     private static StreamUse use(int part) {
@@ -64,7 +64,7 @@ class FindingRecheckerTest {
                         new WrappedKey("k", Bytes.EMPTY, Bytes.copyOf(new byte[8]))));
     }
 
-    /** Shard i of the chunk is on node i, with two nodes per datacenter. */
+    /** Shard i of the chunk is on disk i, with two disks per datacenter. */
     private static final class FakeSources implements FindingRechecker.Sources {
         final Set<Integer> lost = new HashSet<>();
         final Set<StreamUse> deleted = new HashSet<>();
@@ -86,7 +86,7 @@ class FindingRecheckerTest {
             List<ShardLocation> shards =
                     IntStream.range(0, SHARDS)
                             .filter(index -> !lost.contains(index))
-                            .mapToObj(index -> new ShardLocation(index, node(index), true))
+                            .mapToObj(index -> new ShardLocation(index, disk(index), true))
                             .toList();
             return Optional.of(
                     new ChunkLocation(
@@ -101,34 +101,34 @@ class FindingRecheckerTest {
         }
 
         @Override
-        public Optional<HeldShard> held(NodeId node, ShardId shard) {
+        public Optional<HeldShard> held(DiskId disk, ShardId shard) {
             return Optional.ofNullable(inIndex)
                     .map(state -> new HeldShard(shard, state, false, SIZE));
         }
 
         @Override
-        public Optional<ShardStat> stat(NodeId node, ShardId shard) {
+        public Optional<ShardStat> stat(DiskId disk, ShardId shard) {
             return onDisk ? Optional.of(STAT) : Optional.empty();
         }
 
         @Override
-        public boolean isIntact(NodeId node, ShardId shard) {
+        public boolean isIntact(DiskId disk, ShardId shard) {
             return intact;
         }
 
         @Override
         public ClusterMap map() {
-            List<NodeInfo> nodes = new ArrayList<>();
+            List<DiskInfo> disks = new ArrayList<>();
             for (int i = 0; i < SHARDS; i++) {
-                nodes.add(
-                        new NodeInfo(
-                                node(i),
-                                new NodeLocation("dc" + i / 2, "r"),
-                                new NodeEndpoint("h", 1 + i),
+                disks.add(
+                        new DiskInfo(
+                                disk(i),
+                                new DiskLocation("dc" + i / 2, "r"),
+                                new DiskEndpoint("h", 1 + i),
                                 100,
-                                NodeHealth.HEALTHY));
+                                DiskHealth.HEALTHY));
             }
-            return new ClusterMap(1, nodes);
+            return new ClusterMap(1, disks);
         }
 
         List<FindingKind> recheck(FindingKind found, @Nullable StreamUse use) {
@@ -140,7 +140,7 @@ class FindingRecheckerTest {
                                             use,
                                             CHUNK,
                                             ofShard ? 0 : -1,
-                                            ofShard ? NODE : null,
+                                            ofShard ? DISK : null,
                                             ""))
                             .stream()
                             .map(Finding::kind)
@@ -159,8 +159,8 @@ class FindingRecheckerTest {
     }
 
     @Test
-    void keepsUnresponsiveNodeFindingAfterRecovery() {
-        Finding unresponsive = Finding.ofNode(NODE, "no response");
+    void keepsUnresponsiveDiskFindingAfterRecovery() {
+        Finding unresponsive = Finding.ofDisk(DISK, "no response");
         assertThat(new FindingRechecker(new FakeSources()).recheck(unresponsive))
                 .containsExactly(unresponsive);
     }
@@ -220,7 +220,7 @@ class FindingRecheckerTest {
     }
 
     @Test
-    void checksReferencedShardsWithoutNodeIndex() {
+    void checksReferencedShardsWithoutDiskIndex() {
         FakeSources sources = new FakeSources();
         sources.onDisk = false;
         sources.inIndex = null; // the chunk row expects the shard, but the index has lost it

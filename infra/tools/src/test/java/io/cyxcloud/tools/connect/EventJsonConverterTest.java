@@ -11,7 +11,7 @@ import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import java.nio.file.Files;
@@ -55,7 +55,7 @@ class EventJsonConverterTest {
         ShardId shard = new ShardId(new ChunkId(new StreamId(new UUID(1, 2)), 3), 4);
         byte[] record =
                 AvroCodec.forEvents(PlacementEvent.class)
-                        .encode(new ShardRedirected(shard, new NodeId("a"), new NodeId("b"), 5));
+                        .encode(new ShardRedirected(shard, new DiskId("a"), new DiskId("b"), 5));
 
         Headers marker = RecordMarker.of(topic, record);
         SchemaAndValue value = converter.toConnectData(topic, marker, record);

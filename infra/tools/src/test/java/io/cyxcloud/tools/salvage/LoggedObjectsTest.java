@@ -2,7 +2,7 @@ package io.cyxcloud.tools.salvage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.backup.files.MemoryNodes;
+import io.cyxcloud.backup.files.MemoryDisks;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.DirectoryBackupStore;
 import io.cyxcloud.backup.format.LogBackup;
@@ -94,14 +94,14 @@ class LoggedObjectsTest {
     void aLastStepWithTooFewShardsIsCounted(@TempDir Path directory) throws IOException {
         BackupStore store = twoSteps(directory.resolve("backup"));
         KeyRing keys = FileKeyProvider.open(directory.resolve("master.key"));
-        MemoryNodes nodes = new MemoryNodes();
+        MemoryDisks disks = new MemoryDisks();
         for (String name : store.list("logs/")) {
             byte[] content = store.find(name).orElseThrow();
-            StreamId stream = nodes.write(keys, name, StorageClass.STANDARD, content);
-            nodes.lose(stream, name.equals(LAST_MANIFEST) ? 5 : 4); // of 10+4
+            StreamId stream = disks.write(keys, name, StorageClass.STANDARD, content);
+            disks.lose(stream, name.equals(LAST_MANIFEST) ? 5 : 4); // of 10+4
         }
 
-        try (var logged = LoggedObjects.read(nodes.files(keys), lines::add)) {
+        try (var logged = LoggedObjects.read(disks.files(keys), lines::add)) {
             assertThat(keys(logged)).containsExactly("first");
             assertThat(logged.unreadableCount()).isOne();
         }

@@ -28,7 +28,7 @@ final class Decoder {
     private final Matrix matrix;
     private final Coder coder;
 
-    /** A failed node causes the same few patterns repeatedly. */
+    /** A failed disk causes the same few patterns repeatedly. */
     private final Cache<Pattern, Multiplication> cache;
 
     /**

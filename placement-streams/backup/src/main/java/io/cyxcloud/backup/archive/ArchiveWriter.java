@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class ArchiveWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveWriter.class);
 
-    /** A file costs a shard on each node, so a shorter range waits unless it is sensitive. */
+    /** A file costs a shard on each disk, so a shorter range waits unless it is sensitive. */
     private static final int OFFSETS_MIN = 2_000;
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);

@@ -13,7 +13,7 @@ final class Activity {
     private static final Logger LOG = LoggerFactory.getLogger(Activity.class);
     private static final Duration BACKOFF_MIN = Duration.ofSeconds(1);
 
-    /** Shorter failures are normal while nodes or brokers restart. */
+    /** Shorter failures are normal while disks or brokers restart. */
     private static final long WARN_AFTER_MS = 60_000;
 
     /** The work. */

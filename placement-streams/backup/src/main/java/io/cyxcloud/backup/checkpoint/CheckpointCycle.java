@@ -80,7 +80,7 @@ final class CheckpointCycle {
         this.verified =
                 new VerifiedCheckpoints(
                         backup,
-                        new LogBackup(context.files().nodeFiles(), backup.id()),
+                        new LogBackup(context.files().diskFiles(), backup.id()),
                         context.config().checkpointEvery());
         this.archive =
                 new ArchiveWriter(context.kafka(), new ObservedStore(context.files(), progress));
@@ -126,7 +126,7 @@ final class CheckpointCycle {
     /**
      * See {@link CheckpointLeader#purge}.
      *
-     * @param everywhere whether to fail if uncommitted files may remain on a node
+     * @param everywhere whether to fail if uncommitted files may remain on a disk
      */
     List<String> purge(boolean everywhere) throws IOException, InterruptedException {
         Map<TopicPartition, Long> required =

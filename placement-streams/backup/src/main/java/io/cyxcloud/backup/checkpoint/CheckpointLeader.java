@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class CheckpointLeader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointLeader.class);
 
-    /** Lets the nodes register after a restart of the cluster. */
+    /** Lets the disks register after a restart of the cluster. */
     private static final Duration FIRST_STEP_DELAY = Duration.ofSeconds(5);
 
     /** Each status wakes the disks. The alert on the recovery point allows twice this time. */

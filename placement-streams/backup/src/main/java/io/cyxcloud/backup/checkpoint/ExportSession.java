@@ -198,7 +198,7 @@ public final class ExportSession implements AutoCloseable {
         }
     }
 
-    /** Returns the cluster's newest checkpoint, unless the export has it or the nodes are down. */
+    /** Returns the cluster's newest checkpoint, unless the export has it or the disks are down. */
     private Optional<CheckpointManifest> newCheckpoint() throws IOException {
         try {
             List<String> names = source.checkpoints();

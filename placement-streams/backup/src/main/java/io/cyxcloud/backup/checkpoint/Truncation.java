@@ -102,7 +102,7 @@ final class Truncation {
     /**
      * Deletes the obsolete files, and returns their names.
      *
-     * @param everywhere whether to fail if the nodes cannot be searched for uncommitted files
+     * @param everywhere whether to fail if the disks cannot be searched for uncommitted files
      */
     List<String> delete(KeptCheckpoints<?> kept, Progress progress, boolean everywhere)
             throws IOException, InterruptedException {
@@ -133,7 +133,7 @@ final class Truncation {
     }
 
     /**
-     * Deletes the files of earlier generations that the nodes no longer have, once per term. The
+     * Deletes the files of earlier generations that the disks no longer have, once per term. The
      * log has lost their deletion, so they would count as lost data until the second checkpoint.
      * Call it only if this generation has a verified checkpoint.
      *
@@ -147,7 +147,7 @@ final class Truncation {
         try {
             Set<String> names = new TreeSet<>(context.files().list("logs/"));
             names.removeIf(name -> name.startsWith("logs/" + log + "/"));
-            context.files().nodeFiles().exhaustive().list("logs/").forEach(names::remove);
+            context.files().diskFiles().exhaustive().list("logs/").forEach(names::remove);
             for (String name : names) {
                 context.files().delete(name);
             }

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the newest checkpoints that can be read from the nodes without metadata, as a recovery
+ * Finds the newest checkpoints that can be read from the disks without metadata, as a recovery
  * reads them. Blocking; confined to the leader's thread.
  */
 final class VerifiedCheckpoints {
@@ -30,7 +30,7 @@ final class VerifiedCheckpoints {
     private static final int KEPT_COUNT = 2;
 
     private final LogBackup backup;
-    private final LogBackup onNodes;
+    private final LogBackup onDisks;
     private final Duration validFor;
     private final Map<String, CheckpointManifest> intact = new HashMap<>();
     private final Set<String> damaged = new HashSet<>();
@@ -39,9 +39,9 @@ final class VerifiedCheckpoints {
     private boolean newestDamaged;
 
     /** Creates a view that reads a checkpoint again once {@code validFor} has passed. */
-    VerifiedCheckpoints(LogBackup backup, LogBackup onNodes, Duration validFor) {
+    VerifiedCheckpoints(LogBackup backup, LogBackup onDisks, Duration validFor) {
         this.backup = backup;
-        this.onNodes = onNodes;
+        this.onDisks = onDisks;
         this.validFor = validFor;
     }
 
@@ -85,14 +85,14 @@ final class VerifiedCheckpoints {
     }
 
     /**
-     * Reads the data files of a new checkpoint from the nodes.
+     * Reads the data files of a new checkpoint from the disks.
      *
      * @throws OperatorException if one is missing or damaged
      */
     void verifyFiles(CheckpointManifest checkpoint, Progress progress)
             throws IOException, InterruptedException {
         for (BackupFile file : checkpoint.files()) {
-            var _ = onNodes.content(file);
+            var _ = onDisks.content(file);
             progress.proceed();
         }
     }
@@ -103,7 +103,7 @@ final class VerifiedCheckpoints {
      */
     void add(String name) throws IOException {
         invalidate();
-        intact.put(name, onNodes.checkpoint(name));
+        intact.put(name, onDisks.checkpoint(name));
     }
 
     /** Returns up to two verified checkpoints, newest first, as of the last {@link #refresh}. */
@@ -126,13 +126,13 @@ final class VerifiedCheckpoints {
             return Optional.of(checkpoint);
         }
         try {
-            checkpoint = onNodes.checkpoint(name);
+            checkpoint = onDisks.checkpoint(name);
         } catch (OperatorException e) {
             return markDamaged(name, e);
         }
         for (BackupFile file : checkpoint.files()) {
             try {
-                var _ = onNodes.content(file);
+                var _ = onDisks.content(file);
             } catch (OperatorException e) {
                 return markDamaged(name, e);
             }

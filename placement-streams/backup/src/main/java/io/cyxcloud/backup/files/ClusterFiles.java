@@ -7,14 +7,14 @@ import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectContent;
 import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
@@ -64,7 +64,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cluster's own {@link BackupStore}. A file is an encrypted, erasure-coded object of the {@link
  * SystemBucket}, so repair, drain and scrubbing cover it. It is always one labelled chunk with an
- * id from {@link FileStreamIds}, so that {@link NodeFiles} can find it without metadata.
+ * id from {@link FileStreamIds}, so that {@link DiskFiles} can find it without metadata.
  *
  * <p>Calls block and are linearizable, also between processes. After an {@link IOException}, a
  * write or deletion may or may not have taken effect. Thread-safe.
@@ -80,10 +80,10 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
     private final ShardClient client;
     private final KeyRing keys;
     private final ShardInventory inventory;
-    private final NodeFiles nodeFiles;
+    private final DiskFiles diskFiles;
     private final OrphanStreams orphans;
     private final StreamWriter writer;
-    private final int nodesMin;
+    private final int disksMin;
 
     private interface Call<T> {
         T run() throws IOException;
@@ -95,16 +95,16 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
             DataPathLog log,
             ShardClient client,
             KeyRing keys,
-            int nodesMin) {
-        this.nodesMin = nodesMin;
+            int disksMin) {
+        this.disksMin = disksMin;
         this.metadata = metadata;
         this.cluster = cluster;
         this.log = log;
         this.client = client;
         this.keys = keys;
         this.inventory = ShardInventory.of(client, cluster::map);
-        this.nodeFiles = new NodeFiles(inventory, keys);
-        this.orphans = new OrphanStreams(nodeFiles, metadata, client, log, InstantSource.system());
+        this.diskFiles = new DiskFiles(inventory, keys);
+        this.orphans = new OrphanStreams(diskFiles, metadata, client, log, InstantSource.system());
         // No broker disk gate: a checkpoint is what frees a full broker.
         var directory = new PlacedChunkDirectory(cluster, metadata);
         this.writer =
@@ -119,7 +119,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
     }
 
     /**
-     * Opens the store. It waits for no node, and reads the key file on first use.
+     * Opens the store. It waits for no disk, and reads the key file on first use.
      *
      * @param metadata not closed with the store
      * @throws IOException if the TLS files are unusable
@@ -136,8 +136,8 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
     }
 
     /** Returns the same files as a recovery would see them. */
-    public NodeFiles nodeFiles() {
-        return nodeFiles;
+    public DiskFiles diskFiles() {
+        return diskFiles;
     }
 
     @Override
@@ -165,7 +165,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
 
     @Override
     public void delete(String name) throws IOException {
-        var _ = call("delete " + name, () -> erase(name, null));
+        var _ = call("delete " + name, () -> purge(name, null));
         orphans.onDeleted(name);
     }
 
@@ -189,7 +189,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
                         return false;
                     }
                     // After a crash here, the old version expires with the history window.
-                    var _ = erase(name, new ExactVersion(row.sequence(), row.id()));
+                    var _ = purge(name, new ExactVersion(row.sequence(), row.id()));
                     return true;
                 });
     }
@@ -222,7 +222,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
     }
 
     /**
-     * Deletes streams that are on the nodes but belong to no file: unfinished writes, and files of
+     * Deletes streams that are on the disks but belong to no file: unfinished writes, and files of
      * a log that was lost. Garbage collection never deletes a system stream that this log did not
      * place, because it may be the only backup of another log. Call this regularly, and only while
      * the log is intact. A complete stream stays while a file has its name: it may be a {@link
@@ -260,7 +260,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
                 Optional<byte[]> bytes =
                         new FileRead(
                                         location,
-                                        cluster.map().nodes(),
+                                        cluster.map().disks(),
                                         inventory.transport(),
                                         keys,
                                         log)
@@ -270,7 +270,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
                 }
             }
             // The metadata may not know where the shards are, for example after a recovery.
-            Optional<byte[]> listed = nodeFiles.content(manifest);
+            Optional<byte[]> listed = diskFiles.content(manifest);
             if (listed.isPresent()) {
                 return Optional.of(new Content(row.get(), listed.get()));
             }
@@ -315,8 +315,8 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
     }
 
     private List<StreamShards> earlierWrites(String name) throws IOException {
-        List<NodeInfo> responsive =
-                inventory.nodes().stream().filter(node -> node.health().isResponsive()).toList();
+        List<DiskInfo> responsive =
+                inventory.disks().stream().filter(disk -> disk.health().isResponsive()).toList();
         return RangeListing.of(inventory, responsive, FileStreamIds.ofName(name)).streams();
     }
 
@@ -324,7 +324,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
         IngestException failure = null;
         for (StorageClass named : FileStreamIds.CLASSES) {
             try {
-                StorageClass storageClass = PlacedChunkDirectory.fit(cluster, named, nodesMin);
+                StorageClass storageClass = PlacedChunkDirectory.fit(cluster, named, disksMin);
                 writer.requireWritable(storageClass);
                 return storageClass;
             } catch (IngestException e) {
@@ -377,11 +377,11 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
         return log.append(new StreamAbandoned(stream, System.currentTimeMillis()));
     }
 
-    /** Erases one version, or all of them. Returns false if there was none. */
-    private boolean erase(String name, @Nullable ExactVersion version) throws IOException {
+    /** Purges one version, or all of them. Returns false if there was none. */
+    private boolean purge(String name, @Nullable ExactVersion version) throws IOException {
         ObjectReply reply =
                 metadata.execute(
-                        new EraseObject(
+                        new PurgeObject(
                                 commandId(),
                                 SystemBucket.ID,
                                 name,

@@ -4,8 +4,8 @@ import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read of a system stream through the ordinary read path. It observes the nodes' failures, to
+ * One read of a system stream through the ordinary read path. It observes the disks' failures, to
  * distinguish a damaged stream from an outage. Use an instance for one call.
  */
 final class FileRead {
@@ -48,7 +48,7 @@ final class FileRead {
      */
     FileRead(
             ChunkLocation location,
-            List<NodeInfo> nodes,
+            List<DiskInfo> disks,
             ShardTransport transport,
             KeyRing keys,
             DataPathLog log) {
@@ -56,7 +56,7 @@ final class FileRead {
         this.path =
                 new DataPath(
                         FileStream.READ,
-                        new OneChunk(location, nodes),
+                        new OneChunk(location, disks),
                         new Observed(transport),
                         keys,
                         log,
@@ -99,7 +99,7 @@ final class FileRead {
         return Optional.of(content.array());
     }
 
-    /** Returns the error for a file that cannot be read although its nodes respond. */
+    /** Returns the error for a file that cannot be read although its disks respond. */
     static OperatorException damaged(String name) {
         return new OperatorException(
                 name + " in the cluster's backup is damaged: too few of its shards are intact");
@@ -118,11 +118,11 @@ final class FileRead {
 
     /** Throws unless the failure is permanent. A wrong key file must never look like damage. */
     private void requireDamage(IngestException failure) throws IOException {
-        ShardException nodeFailure = outage;
+        ShardException diskFailure = outage;
         String reason =
                 switch (failure.kind()) {
                     case UNREADABLE, CORRUPT ->
-                            nodeFailure == null ? null : nodeFailure.getMessage();
+                            diskFailure == null ? null : diskFailure.getMessage();
                     case KEY -> failure.getMessage() + ". Use the cluster's current key file.";
                     default -> String.valueOf(failure.getMessage());
                 };
@@ -141,24 +141,24 @@ final class FileRead {
 
         @Override
         public CompletableFuture<Void> put(
-                NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
-            return transport.put(node, id, payload, blake3);
+                DiskInfo disk, ShardId id, ByteBuf payload, Bytes blake3) {
+            return transport.put(disk, id, payload, blake3);
         }
 
         @Override
-        public ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax) {
-            return transport.open(node, id, lengthBytesMax);
+        public ShardUpload open(DiskInfo disk, ShardId id, int lengthBytesMax) {
+            return transport.open(disk, id, lengthBytesMax);
         }
 
         @Override
         public CompletableFuture<ByteBuf> get(
-                NodeInfo node, ShardId id, int offset, int lengthBytes) {
-            return observe(transport.get(node, id, offset, lengthBytes));
+                DiskInfo disk, ShardId id, int offset, int lengthBytes) {
+            return observe(transport.get(disk, id, offset, lengthBytes));
         }
 
         @Override
-        public CompletableFuture<ShardStat> stat(NodeInfo node, ShardId id) {
-            return observe(transport.stat(node, id));
+        public CompletableFuture<ShardStat> stat(DiskInfo disk, ShardId id) {
+            return observe(transport.stat(disk, id));
         }
 
         /** The failure is recorded before the reader sees it. */
@@ -183,7 +183,7 @@ final class FileRead {
         }
     }
 
-    private record OneChunk(ChunkLocation location, List<NodeInfo> nodes)
+    private record OneChunk(ChunkLocation location, List<DiskInfo> disks)
             implements ChunkDirectory {
         @Override
         public ChunkTarget choose(ChunkId chunk, StorageClass storageClass) {
@@ -196,8 +196,8 @@ final class FileRead {
         }
 
         @Override
-        public Optional<NodeInfo> node(NodeId id) {
-            return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
+        public Optional<DiskInfo> disk(DiskId id) {
+            return disks.stream().filter(disk -> disk.id().equals(id)).findFirst();
         }
     }
 }

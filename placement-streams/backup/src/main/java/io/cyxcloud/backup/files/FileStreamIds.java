@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Derives stream ids from file names, so that a file or a directory is one range of every node's
+ * Derives stream ids from file names, so that a file or a directory is one range of every disk's
  * inventory. Pure.
  *
  * <pre>

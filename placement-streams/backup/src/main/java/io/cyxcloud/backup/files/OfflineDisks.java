@@ -5,11 +5,11 @@ import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
@@ -54,13 +54,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Opens the disks of stopped nodes and exposes them to the data path as a {@link ShardTransport}.
+ * Opens the stopped disks and exposes them to the data path as a {@link ShardTransport}.
  * Thread-safe.
  */
 public final class OfflineDisks implements ShardTransport, AutoCloseable {
     private static final int READS_MAX = 16;
-    private static final NodeLocation HERE = new NodeLocation("here", "here");
-    private static final NodeEndpoint NONE = new NodeEndpoint("none", 1);
+    private static final DiskLocation HERE = new DiskLocation("here", "here");
+    private static final DiskEndpoint NONE = new DiskEndpoint("none", 1);
     private static final Duration NEVER = Duration.ofDays(365);
 
     /** Disables compaction, scrubbing and disk probes. */
@@ -68,7 +68,7 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
             EngineConfig.of(
                     Long.MAX_VALUE, new DiskMaintenanceConfig(100, 1, NEVER, 1, NEVER, NEVER));
 
-    private final SortedMap<NodeId, ShardEngine> disks = new TreeMap<>();
+    private final SortedMap<DiskId, ShardEngine> disks = new TreeMap<>();
     private final ExecutorService readers = Executors.newFixedThreadPool(READS_MAX);
 
     /** Opens the disks, and undoes the effects of a crash on them. */
@@ -144,7 +144,7 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
 
     private void add(Path directory, boolean isReadOnly, Consumer<String> progress) {
         try {
-            NodeId id = new NodeId("disk-" + disks.size());
+            DiskId id = new DiskId("disk-" + disks.size());
             disks.put(
                     id,
                     isReadOnly
@@ -205,12 +205,12 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     ShardInventory inventory() {
         return new ShardInventory() {
             @Override
-            public List<NodeInfo> nodes() {
-                return disks.keySet().stream().map(OfflineDisks::asNode).toList();
+            public List<DiskInfo> disks() {
+                return disks.keySet().stream().map(OfflineDisks::asDisk).toList();
             }
 
             @Override
-            public CompletableFuture<ShardPage> list(NodeInfo node, ShardRange range) {
+            public CompletableFuture<ShardPage> list(DiskInfo node, ShardRange range) {
                 return CompletableFuture.supplyAsync(() -> page(disk(node), range), readers);
             }
 
@@ -234,8 +234,8 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
                 found.subList(0, Math.min(countMax, found.size())), found.size() > countMax);
     }
 
-    private static NodeInfo asNode(NodeId id) {
-        return new NodeInfo(id, HERE, NONE, 0, NodeHealth.HEALTHY);
+    private static DiskInfo asDisk(DiskId id) {
+        return new DiskInfo(id, HERE, NONE, 0, DiskHealth.HEALTHY);
     }
 
     private interface Visitor {
@@ -257,26 +257,26 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Void> put(NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
+    public CompletableFuture<Void> put(DiskInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
         payload.release();
         return CompletableFuture.failedFuture(
                 new ShardException(ShardFailure.REJECTED, "the disks are opened read-only"));
     }
 
     @Override
-    public ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax) {
+    public ShardUpload open(DiskInfo node, ShardId id, int lengthBytesMax) {
         throw new ShardException(ShardFailure.REJECTED, "the disks are opened read-only");
     }
 
     @Override
-    public CompletableFuture<ByteBuf> get(NodeInfo node, ShardId id, int offset, int lengthBytes) {
+    public CompletableFuture<ByteBuf> get(DiskInfo node, ShardId id, int offset, int lengthBytes) {
         return CompletableFuture.supplyAsync(
                 () -> disk(node).read(id, offset, lengthBytes).extractRange(offset, lengthBytes),
                 readers);
     }
 
     @Override
-    public CompletableFuture<ShardStat> stat(NodeInfo node, ShardId id) {
+    public CompletableFuture<ShardStat> stat(DiskInfo node, ShardId id) {
         return CompletableFuture.supplyAsync(
                 () ->
                         disk(node)
@@ -286,7 +286,7 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
                 readers);
     }
 
-    private ShardEngine disk(NodeInfo node) {
+    private ShardEngine disk(DiskInfo node) {
         ShardEngine disk = disks.get(node.id());
         if (disk == null) {
             throw new ShardException(ShardFailure.UNAVAILABLE, "unknown disk " + node.id());
@@ -338,14 +338,14 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
         }
 
         @Override
-        public Optional<NodeInfo> node(NodeId id) {
-            return Optional.of(asNode(id));
+        public Optional<DiskInfo> disk(DiskId id) {
+            return Optional.of(asDisk(id));
         }
 
         @Override
         public ChunkTarget choose(ChunkId chunk, StorageClass requestedClass) {
             throw new IngestException(
-                    IngestException.Kind.TOO_FEW_NODES, "the disks are opened read-only");
+                    IngestException.Kind.TOO_FEW_DISKS, "the disks are opened read-only");
         }
     }
 }

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A stream with a readable label is deleted if the caller declares its name obsolete. A fragment
  * has too few shards to reveal its name, or a destroyed key. It is deleted once it has stayed a
- * fragment for longer than a writer's lease while all nodes responded, and only in a directory that
+ * fragment for longer than a writer's lease while all disks responded, and only in a directory that
  * this log uses.
  */
 final class OrphanStreams {
@@ -42,7 +42,7 @@ final class OrphanStreams {
     private static final Duration RELEASE_POLL = Duration.ofMillis(100);
     private static final int RELEASE_POLLS_MAX = 300;
 
-    private final NodeFiles files;
+    private final DiskFiles files;
     private final Metadata metadata;
     private final ShardClient client;
     private final DataPathLog log;
@@ -55,7 +55,7 @@ final class OrphanStreams {
     private Map<StreamId, Long> fragmentSinceMs = Map.of(); // guarded by this
 
     OrphanStreams(
-            NodeFiles files,
+            DiskFiles files,
             Metadata metadata,
             ShardClient client,
             DataPathLog log,
@@ -76,7 +76,7 @@ final class OrphanStreams {
      *
      * @param prefix a top-level directory with its slash, or empty for all files
      * @param committedStreams returns the streams of the files with the prefix; called before the
-     *     nodes are listed, and again afterwards if they have other streams
+     *     disks are listed, and again afterwards if they have other streams
      */
     synchronized List<String> remove(
             String prefix, Predicate<String> obsolete, Supplier<Set<StreamId>> committedStreams)
@@ -86,13 +86,13 @@ final class OrphanStreams {
         Set<StreamId> committed = all.streams().isEmpty() ? Set.of() : committedStreams.get();
         List<StreamShards> unknown =
                 all.streams().stream().filter(one -> !committed.contains(one.stream())).toList();
-        NodeFiles.Writes writes =
+        DiskFiles.Writes writes =
                 files.writes(
                         new RangeListing(
-                                unknown, all.nodeCount(), all.unreachable(), all.writeQuorum()));
+                                unknown, all.diskCount(), all.unreachable(), all.writeQuorum()));
         Set<String> names = new TreeSet<>();
         List<StreamShards> orphans = new ArrayList<>();
-        for (NodeFiles.Write write : writes.complete()) {
+        for (DiskFiles.Write write : writes.complete()) {
             if (write.name().startsWith(prefix) && obsolete.test(write.name())) {
                 orphans.add(write.shards());
                 onDeleted(write.name());
@@ -128,7 +128,7 @@ final class OrphanStreams {
     }
 
     /**
-     * The event releases the stream's rows, so that repair ignores it and nodes that are down
+     * The event releases the stream's rows, so that repair ignores it and disks that are down
      * delete their shards later. The direct deletions cover shards that the metadata never saw.
      * They are needed for released streams too: a purge counts on the shards being gone when this
      * returns.
@@ -145,8 +145,8 @@ final class OrphanStreams {
                                 stream.shards().stream()
                                         .map(copy ->
                                                 client.delete(
-                                                        copy.node().id(),
-                                                        copy.node().endpoint(),
+                                                        copy.disk().id(),
+                                                        copy.disk().endpoint(),
                                                         new ShardId(chunk, copy.index())))
                                         .toArray(CompletableFuture<?>[]::new))
                         .get();

@@ -1,8 +1,8 @@
 package io.cyxcloud.backup.files;
 
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
@@ -24,46 +24,46 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * The system streams that the nodes hold in a range of ids.
+ * The system streams that the disks hold in a range of ids.
  *
- * @param nodeCount the number of nodes that were asked
- * @param unreachable the nodes whose listing failed, each with the reason
- * @param writeQuorum the lowest write quorum of a file that is written to these nodes now
+ * @param diskCount the number of disks that were asked
+ * @param unreachable the disks whose listing failed, each with the reason
+ * @param writeQuorum the lowest write quorum of a file that is written to these disks now
  */
 record RangeListing(
         List<StreamShards> streams,
-        int nodeCount,
-        Map<NodeId, String> unreachable,
+        int diskCount,
+        Map<DiskId, String> unreachable,
         int writeQuorum) {
     /** About 250 MB of heap, or 350,000 files. */
     private static final int SHARDS_MAX = 5_000_000;
 
-    private record Page(NodeInfo node, CompletableFuture<ShardPage> response) {}
+    private record Page(DiskInfo disk, CompletableFuture<ShardPage> response) {}
 
-    /** Lists a range on all the given nodes concurrently. */
-    static RangeListing of(ShardInventory inventory, List<NodeInfo> nodes, ShardRange range)
+    /** Lists a range on all the given disks concurrently. */
+    static RangeListing of(ShardInventory inventory, List<DiskInfo> disks, ShardRange range)
             throws IOException {
-        return of(inventory, nodes, range, Set.of());
+        return of(inventory, disks, range, Set.of());
     }
 
     /** Lists a range without some streams, which need no memory and do not count as shards. */
     static RangeListing of(
-            ShardInventory inventory, List<NodeInfo> nodes, ShardRange range, Set<StreamId> omitted)
+            ShardInventory inventory, List<DiskInfo> disks, ShardRange range, Set<StreamId> omitted)
             throws IOException {
         Map<StreamId, StreamShards> streams = new HashMap<>();
-        Map<NodeId, String> unreachable = new TreeMap<>();
+        Map<DiskId, String> unreachable = new TreeMap<>();
         ArrayDeque<Page> pages = new ArrayDeque<>();
-        nodes.forEach(node -> pages.add(new Page(node, inventory.list(node, range))));
+        disks.forEach(disk -> pages.add(new Page(disk, inventory.list(disk, range))));
         long shardCount = 0;
         while (!pages.isEmpty()) {
             Page next = pages.remove();
-            NodeInfo node = next.node();
+            DiskInfo disk = next.disk();
             ShardPage page;
             try {
                 page = next.response().get();
             } catch (ExecutionException e) {
                 unreachable.put(
-                        node.id(),
+                        disk.id(),
                         String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
                 continue;
             } catch (InterruptedException e) {
@@ -72,7 +72,7 @@ record RangeListing(
             }
             for (ShardPage.Entry entry : page.shards()) {
                 if (!omitted.contains(entry.id().chunk().stream())) {
-                    add(streams, node, entry);
+                    add(streams, disk, entry);
                     shardCount++;
                 }
             }
@@ -83,26 +83,26 @@ record RangeListing(
             }
             if (page.more()) {
                 ShardRange rest = range.resumeAfter(page.shards().getLast().id());
-                pages.add(new Page(node, inventory.list(node, rest)));
+                pages.add(new Page(disk, inventory.list(disk, rest)));
             }
         }
         return new RangeListing(
-                List.copyOf(streams.values()), nodes.size(), unreachable, writeQuorum(nodes));
+                List.copyOf(streams.values()), disks.size(), unreachable, writeQuorum(disks));
     }
 
-    private static int writeQuorum(List<NodeInfo> nodes) {
+    private static int writeQuorum(List<DiskInfo> disks) {
         ClusterMap map =
                 new ClusterMap(
-                        0, nodes.stream().sorted(Comparator.comparing(NodeInfo::id)).toList());
-        // A recovery without a log knows only the number of nodes. It assumes three equal hosts.
+                        0, disks.stream().sorted(Comparator.comparing(DiskInfo::id)).toList());
+        // A recovery without a log knows only the number of disks. It assumes three equal hosts.
         int quorum =
                 StandardClass.members(map).isEmpty()
-                        ? Math.max(1, Math.ceilDiv(2 * nodes.size(), 3))
+                        ? Math.max(1, Math.ceilDiv(2 * disks.size(), 3))
                         : StandardClass.of(map).scheme().writeQuorum();
         return Math.min(quorum, StorageClass.COMPACT.scheme().writeQuorum());
     }
 
-    /** Returns the fewest nodes that can hold a whole file, including files in earlier schemes. */
+    /** Returns the fewest disks that can hold a whole file, including files in earlier schemes. */
     private int holdersMin() {
         return streams.stream()
                 .mapToInt(stream -> stream.storageClass().scheme().writeQuorum())
@@ -110,7 +110,7 @@ record RangeListing(
     }
 
     private static void add(
-            Map<StreamId, StreamShards> streams, NodeInfo node, ShardPage.Entry entry) {
+            Map<StreamId, StreamShards> streams, DiskInfo disk, ShardPage.Entry entry) {
         ShardId shard = entry.id();
         StreamId stream = shard.chunk().stream();
         StorageClass storageClass = FileStreamIds.storageClass(stream).orElse(null);
@@ -120,13 +120,13 @@ record RangeListing(
             streams.computeIfAbsent(
                             stream, _ -> new StreamShards(stream, storageClass, new ArrayList<>()))
                     .shards()
-                    .add(new StreamShards.Copy(shard.index(), node, entry.stat().sizeBytes()));
+                    .add(new StreamShards.Copy(shard.index(), disk, entry.stat().sizeBytes()));
         }
     }
 
     /**
-     * Checks that every file has a shard on a node that responded, which is certain with fewer
-     * unreachable nodes than a write quorum.
+     * Checks that every file has a shard on a disk that responded, which is certain with fewer
+     * unreachable disks than a write quorum.
      */
     void requireCoverage() throws IOException {
         requireLikelyCoverage();
@@ -137,24 +137,24 @@ record RangeListing(
 
     /**
      * Like {@link #requireCoverage}, but also accepts that only a majority responds, as in a large
-     * cluster without one datacenter. The listing then lacks a file if all its nodes are down.
+     * cluster without one datacenter. The listing then lacks a file if all its disks are down.
      */
     void requireLikelyCoverage() throws IOException {
-        if (nodeCount == 0) {
+        if (diskCount == 0) {
             throw new IOException("cannot read the log's backup: no disk is known yet");
         }
         int count = unreachable.size();
-        if (count == nodeCount || (count >= holdersMin() && 2 * count >= nodeCount)) {
+        if (count == diskCount || (count >= holdersMin() && 2 * count >= diskCount)) {
             throw outage();
         }
     }
 
-    /** Returns the error for a result that depends on the unreachable nodes. */
+    /** Returns the error for a result that depends on the unreachable disks. */
     IOException outage() {
-        Map.Entry<NodeId, String> first = unreachable.entrySet().iterator().next();
+        Map.Entry<DiskId, String> first = unreachable.entrySet().iterator().next();
         return new IOException(
                 "cannot read the log's backup: %d of %d disks do not respond (%s: %s)"
                         .formatted(
-                                unreachable.size(), nodeCount, first.getKey(), first.getValue()));
+                                unreachable.size(), diskCount, first.getKey(), first.getValue()));
     }
 }

@@ -1,8 +1,8 @@
 package io.cyxcloud.backup.files;
 
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.protocol.ShardLimits;
@@ -12,29 +12,29 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Storage nodes or their disks, whose shards can be listed and read. Thread-safe. */
+/** Running or stopped disks, whose shards can be listed and read. Thread-safe. */
 interface ShardInventory {
-    /** Returns the nodes that may hold shards, whether or not they respond. */
-    List<NodeInfo> nodes();
+    /** Returns the disks that may hold shards, whether or not they respond. */
+    List<DiskInfo> disks();
 
-    /** Lists the first page of a node's shards in a range. */
-    CompletableFuture<ShardPage> list(NodeInfo node, ShardRange range);
+    /** Lists the first page of a disk's shards in a range. */
+    CompletableFuture<ShardPage> list(DiskInfo disk, ShardRange range);
 
     ShardTransport transport();
 
-    /** Returns the running nodes of a cluster map, except those on which no shard depends. */
+    /** Returns the running disks of a cluster map, except those on which no shard depends. */
     static ShardInventory of(ShardClient client, Supplier<ClusterMap> map) {
         return new ShardInventory() {
             @Override
-            public List<NodeInfo> nodes() {
-                return map.get().nodes().stream()
-                        .filter(node -> node.health() != NodeHealth.OFFLINE)
+            public List<DiskInfo> disks() {
+                return map.get().disks().stream()
+                        .filter(disk -> disk.health() != DiskHealth.OFFLINE)
                         .toList();
             }
 
             @Override
-            public CompletableFuture<ShardPage> list(NodeInfo node, ShardRange range) {
-                return client.list(node.id(), node.endpoint(), range, ShardLimits.PAGE_SHARDS_MAX);
+            public CompletableFuture<ShardPage> list(DiskInfo disk, ShardRange range) {
+                return client.list(disk.id(), disk.endpoint(), range, ShardLimits.PAGE_SHARDS_MAX);
             }
 
             @Override

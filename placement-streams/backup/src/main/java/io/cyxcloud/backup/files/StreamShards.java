@@ -4,7 +4,7 @@ import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
@@ -15,13 +15,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The shards of one system stream that the nodes listed. A file is always a single chunk.
+ * The shards of one system stream that the disks listed. A file is always a single chunk.
  *
  * @param shards in any order; an index repeats if a repair or a move left two copies
  */
 record StreamShards(StreamId stream, StorageClass storageClass, List<Copy> shards) {
-    /** One shard on one node. */
-    record Copy(int index, NodeInfo node, int sizeBytes) {}
+    /** One shard on one disk. */
+    record Copy(int index, DiskInfo disk, int sizeBytes) {}
 
     /** Returns the number of different shards. */
     int distinctCount() {
@@ -56,12 +56,12 @@ record StreamShards(StreamId stream, StorageClass storageClass, List<Copy> shard
                 shards.stream()
                         .filter(copy -> copy.sizeBytes() == sizeBytes)
                         .sorted(Comparator.comparingInt(Copy::index))
-                        .map(copy -> new ShardLocation(copy.index(), copy.node().id(), true))
+                        .map(copy -> new ShardLocation(copy.index(), copy.disk().id(), true))
                         .toList(),
                 new ChunkHealth(List.of(), 0));
     }
 
-    List<NodeInfo> nodes() {
-        return shards.stream().map(Copy::node).distinct().toList();
+    List<DiskInfo> disks() {
+        return shards.stream().map(Copy::disk).distinct().toList();
     }
 }

@@ -1,4 +1,4 @@
-/** Stores the log's backup in the cluster itself, and finds it on the nodes without metadata. */
+/** Stores the log's backup in the cluster itself, and finds it on the disks without metadata. */
 @NullMarked
 package io.cyxcloud.backup.files;
 

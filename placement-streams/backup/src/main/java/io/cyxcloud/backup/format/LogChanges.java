@@ -95,7 +95,7 @@ public final class LogChanges {
 
     static boolean isChange(Object value) {
         return switch (value) {
-            case ObjectCommand.IdleTick _, StreamEvent.ObjectWatermark _, StreamEvent.NodesDown _ ->
+            case ObjectCommand.IdleTick _, StreamEvent.ObjectWatermark _, StreamEvent.DisksDown _ ->
                     false;
             // A rewritten backup file loses the stream that the last step knows it by.
             case ObjectCommand.CommitObject commit

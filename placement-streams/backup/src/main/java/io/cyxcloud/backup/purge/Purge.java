@@ -7,7 +7,7 @@ import io.cyxcloud.events.purge.PurgeEvent.PurgeFinished;
 import io.cyxcloud.events.purge.PurgeEvent.StorePurgeRequested;
 import io.cyxcloud.events.purge.PurgeState;
 import io.cyxcloud.ingest.pack.PackStore;
-import io.cyxcloud.placement.api.query.MetadataResponse.ErasuresResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -17,17 +17,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One purge. It removes from every disk all object data that could no longer be read when it began,
- * and so completes all erasures that were pending then.
+ * One purge pass. It removes from every disk all object data that could no longer be read when it began,
+ * and so completes all purges that were pending then.
  *
- * <p>It stores no progress. Every stage can be repeated, and an erasure stays pending until the
+ * <p>It stores no progress. Every stage can be repeated, and a purge stays pending until the
  * last one, so the next leader simply begins again. Confined to the leader's thread.
  */
 final class Purge implements AutoCloseable {
     private enum Stage {
         /** The object partitions drop the rows that have left the history window. */
         HISTORY,
-        /** Packs are compacted, and nodes delete shards. Relocations precede the checkpoints. */
+        /** Packs are compacted, and disks delete shards. Relocations precede the checkpoints. */
         SHARDS,
         /** Two new checkpoints replace the log and all earlier backup files. */
         LOG,
@@ -35,9 +35,9 @@ final class Purge implements AutoCloseable {
         SEGMENTS,
         /** Every metadata instance rewrites its stores. */
         STORES,
-        /** Nodes delete the replaced backup files, and any pack that was written late. */
+        /** Disks delete the replaced backup files, and any pack that was written late. */
         FILES,
-        /** The object partitions drop the completed erasures. */
+        /** The object partitions drop the completed purges. */
         COMPLETION,
         DONE
     }
@@ -48,7 +48,7 @@ final class Purge implements AutoCloseable {
     private final StorePurgeAgent agent;
     private final Consumer<String> progress;
     private final long requestOffset;
-    private final List<ErasuresResponse> erasures;
+    private final List<PurgesResponse> purges;
     private final long beganNs = System.nanoTime();
     private Stage stage = Stage.HISTORY;
     private long purgeMs;
@@ -57,23 +57,23 @@ final class Purge implements AutoCloseable {
     private @Nullable SegmentRemoval segments;
 
     /**
-     * Begins a purge.
+     * Begins a purge pass.
      *
      * @param progress receives the cause of a wait that blocks
      * @param requestOffset the latest operator's request; -1 for none
-     * @param erasures the pending erasures, by object partition
+     * @param purges the pending purges, by object partition
      */
     Purge(
             PurgeContext context,
             StorePurgeAgent agent,
             Consumer<String> progress,
             long requestOffset,
-            List<ErasuresResponse> erasures) {
+            List<PurgesResponse> purges) {
         this.context = context;
         this.agent = agent;
         this.progress = progress;
         this.requestOffset = requestOffset;
-        this.erasures = erasures;
+        this.purges = purges;
     }
 
     /**
@@ -118,10 +118,10 @@ final class Purge implements AutoCloseable {
 
     private Optional<String> dropExpiredHistory() throws InterruptedException {
         var _ = context.advance();
-        List<ErasuresResponse> partitions = context.pending(true);
-        purgeMs = partitions.stream().mapToLong(ErasuresResponse::logMs).max().orElseThrow();
+        List<PurgesResponse> partitions = context.pending(true);
+        purgeMs = partitions.stream().mapToLong(PurgesResponse::logMs).max().orElseThrow();
         return waitIf(
-                partitions.stream().anyMatch(ErasuresResponse::hasExpiredHistory),
+                partitions.stream().anyMatch(PurgesResponse::hasExpiredHistory),
                 "expired history to be dropped");
     }
 
@@ -185,13 +185,13 @@ final class Purge implements AutoCloseable {
     }
 
     private Optional<String> complete() throws InterruptedException {
-        var _ = context.advance(_ -> 0, p -> erasures.get(p).lastOffset());
-        List<ErasuresResponse> left = context.pending(false);
+        var _ = context.advance(_ -> 0, p -> purges.get(p).lastOffset());
+        List<PurgesResponse> left = context.pending(false);
         if (IntStream.range(0, left.size())
-                .anyMatch(p -> left.get(p).hasPendingUpTo(erasures.get(p).lastOffset()))) {
+                .anyMatch(p -> left.get(p).hasPendingUpTo(purges.get(p).lastOffset()))) {
             return Optional.of("the completion to be recorded");
         }
-        long count = erasures.stream().mapToLong(ErasuresResponse::count).sum();
+        long count = purges.stream().mapToLong(PurgesResponse::count).sum();
         var _ = PurgeContext.append(context.log(), new PurgeFinished(requestOffset, count));
         return Optional.empty();
     }

@@ -10,8 +10,8 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.placement.api.query.MetadataResponse.ErasuresResponse;
-import io.cyxcloud.placement.client.ErasureClient;
+import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
+import io.cyxcloud.placement.client.PurgeClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -29,18 +29,18 @@ import java.util.function.Supplier;
 record PurgeContext(
         KafkaAccess kafka,
         EventLog log,
-        ErasureClient metadata,
+        PurgeClient metadata,
         Supplier<ClusterMap> map,
         long leaseMs) {
     private static final byte[] KEY = RecordKeys.ofText("purge");
 
-    /** Returns the pending erasures, by object partition. */
-    List<ErasuresResponse> pending(boolean checkHistory) {
+    /** Returns the pending purges, by object partition. */
+    List<PurgesResponse> pending(boolean checkHistory) {
         return metadata.pending(log.partitionCount(Topics.OBJECT_COMMANDS), 1, checkHistory);
     }
 
     /**
-     * Appends an {@link AdvancePurge} without effect on packs or erasures to every object
+     * Appends an {@link AdvancePurge} without effect on packs or purges to every object
      * partition, and returns the offsets.
      */
     List<Long> advance() throws InterruptedException {
@@ -69,13 +69,13 @@ record PurgeContext(
         return offsets;
     }
 
-    /** Appends an event to {@code cyx.erasures}, and returns its offset. */
+    /** Appends an event to {@code cyx.purges}, and returns its offset. */
     static long append(EventLog log, PurgeEvent event) throws InterruptedException {
         return await(send(log, event));
     }
 
     static CompletableFuture<LogPosition> send(EventLog log, PurgeEvent event) {
-        return log.append(Topics.ERASURES, 0, KEY, event);
+        return log.append(Topics.PURGES, 0, KEY, event);
     }
 
     /** Returns the offset of an append. The producer's delivery timeout bounds the wait. */

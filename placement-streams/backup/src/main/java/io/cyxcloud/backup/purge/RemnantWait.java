@@ -9,7 +9,7 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.pack.PackStore;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
-import io.cyxcloud.placement.api.query.MetadataResponse.ErasuresResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.RemnantsResponse;
 import io.cyxcloud.placement.api.query.Remnant;
 import io.cyxcloud.placement.api.query.RemnantKind;
@@ -76,7 +76,7 @@ final class RemnantWait {
 
     /** Lets emptied packs go without their grace period, once no recovery can need them. */
     private void backUp(CheckpointLeader leader) throws IOException, InterruptedException {
-        List<ErasuresResponse> before = context.pending(false);
+        List<PurgesResponse> before = context.pending(false);
         leader.step();
         var _ = context.advance(p -> before.get(p).logMs(), _ -> -1);
     }

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The part of a purge that every metadata instance runs. It follows {@code cyx.erasures}, reports
+ * The part of a purge that every metadata instance runs. It follows {@code cyx.purges}, reports
  * that this instance has state on a disk, and purges that state on request, also if the request
  * came while the instance was down. Thread-safe.
  */
@@ -55,7 +55,7 @@ public final class StorePurgeAgent implements AutoCloseable {
     private final Stores stores;
     private final Supplier<Optional<String>> staleCopy;
     private final Semaphore changed = new Semaphore(0);
-    private final BackgroundThread follower = new BackgroundThread("erasure-events");
+    private final BackgroundThread follower = new BackgroundThread("purge-events");
     private final BackgroundThread worker = new BackgroundThread("store-purge");
     private volatile @Nullable PurgeState state;
 
@@ -125,14 +125,14 @@ public final class StorePurgeAgent implements AutoCloseable {
                 followOnce();
             } catch (RuntimeException e) {
                 if (!follower.isStopping()) {
-                    LOG.warn("cannot read {}; retrying: {}", Topics.ERASURES, e.toString());
+                    LOG.warn("cannot read {}; retrying: {}", Topics.PURGES, e.toString());
                 }
             }
         } while (follower.pause(RETRY_AFTER));
     }
 
     private void followOnce() {
-        var opened = EventTail.following(kafka, Topics.ERASURES, EventTail.From.BEGINNING);
+        var opened = EventTail.following(kafka, Topics.PURGES, EventTail.From.BEGINNING);
         PurgeState[] folded = {PurgeState.INITIAL};
         try {
             opened.drain((at, _, event) -> folded[0] = folded[0].apply(at.offset(), event));

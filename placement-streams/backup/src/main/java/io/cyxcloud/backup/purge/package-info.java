@@ -1,4 +1,4 @@
-/** Completes erasures: purges remove unreadable data from every disk of the cluster. */
+/** Completes purges: passes remove unreadable data from every disk of the cluster. */
 @NullMarked
 package io.cyxcloud.backup.purge;
 

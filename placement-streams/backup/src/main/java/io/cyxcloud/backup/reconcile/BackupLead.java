@@ -1,6 +1,6 @@
 package io.cyxcloud.backup.reconcile;
 
-import io.cyxcloud.backup.files.NodeBackup;
+import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.restore.RestorePlan;
@@ -29,7 +29,7 @@ public final class BackupLead {
 
     /** Throws {@link OperatorException} if there are any, or the backup cannot be read now. */
     public static void requireNone(
-            KafkaAccess kafka, NodeBackup root, long generation, Consumer<String> progress) {
+            KafkaAccess kafka, DiskBackup root, long generation, Consumer<String> progress) {
         List<String> behind;
         try {
             behind = find(kafka, root, generation, progress);
@@ -53,7 +53,7 @@ public final class BackupLead {
      * @throws IOException if the backup cannot be read now
      */
     private static List<String> find(
-            KafkaAccess kafka, NodeBackup root, long generation, Consumer<String> progress)
+            KafkaAccess kafka, DiskBackup root, long generation, Consumer<String> progress)
             throws IOException {
         Map<TopicPartition, ConsumerRecord<byte[], byte[]>> lastRecords = new HashMap<>();
         Collection<String> sources = LogReconciliation.sources();

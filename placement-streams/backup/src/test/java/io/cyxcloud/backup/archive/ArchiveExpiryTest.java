@@ -19,7 +19,7 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ArchiveExpiryTest {
     private static final long RETENTION_MS = 1_000;
     private static final Topic<ShardEvent> SHARDS = Topics.SHARD_EVENTS;
-    private static final NodeId NODE = new NodeId("n0");
+    private static final DiskId DISK = new DiskId("n0");
 
     private final Files store = new Files();
     private final FileArchive archive = new FileArchive(store);
@@ -252,15 +252,15 @@ class ArchiveExpiryTest {
     }
 
     private static ShardEvent stored(int number, Bytes hash) {
-        return new ShardStored(new ShardId(chunk(number), 0), NODE, 1, hash, 1);
+        return new ShardStored(new ShardId(chunk(number), 0), DISK, 1, hash, 1);
     }
 
     private static ShardEvent deleted(int number) {
-        return new ShardDeleted(new ShardId(chunk(number), 0), NODE, 1);
+        return new ShardDeleted(new ShardId(chunk(number), 0), DISK, 1);
     }
 
     private static ChunkPlaced placed(int number) {
-        List<NodeId> nodes = IntStream.range(0, 6).mapToObj(i -> new NodeId("n" + i)).toList();
+        List<DiskId> disks = IntStream.range(0, 6).mapToObj(i -> new DiskId("n" + i)).toList();
         return new ChunkPlaced(
                 chunk(number),
                 "COMPACT",
@@ -268,7 +268,7 @@ class ArchiveExpiryTest {
                 1,
                 4_000,
                 1_000,
-                nodes,
+                disks,
                 1,
                 0,
                 List.of());

@@ -13,7 +13,7 @@ import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
@@ -237,13 +237,13 @@ public interface Metadata extends AutoCloseable {
     List<ChunkLocation> chunks(StreamId stream, int firstChunk, int chunkCount);
 
     /**
-     * Returns the number of chunk partitions. Callers of {@link #shardsOnNode} must query each of
+     * Returns the number of chunk partitions. Callers of {@link #shardsOnDisk} must query each of
      * them.
      */
     int chunkPartitions();
 
     /**
-     * Returns a page of the shards that one chunk partition records for a node, ordered by stream
+     * Returns a page of the shards that one chunk partition records for a disk, ordered by stream
      * (as unsigned bytes), chunk and shard index. It reflects all shard events appended before the
      * call.
      *
@@ -251,8 +251,8 @@ public interface Metadata extends AutoCloseable {
      * @param from the first chunk to scan; null to start at the beginning
      * @param chunksMax the number of chunks to scan, 1 to 1000
      */
-    HeldShardsResponse shardsOnNode(
-            int partition, NodeId node, @Nullable ChunkId from, int chunksMax);
+    HeldShardsResponse shardsOnDisk(
+            int partition, DiskId disk, @Nullable ChunkId from, int chunksMax);
 
     /** Executes a command in some object partitions concurrently, and returns their replies. */
     List<ObjectReply> executeIn(List<Integer> partitions, ForClone command);

@@ -1,6 +1,6 @@
 package io.cyxcloud.placement.api;
 
-import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.DiskEndpoint;
 
 /** The address on which a placement instance serves queries. */
 public record QueryEndpoint(String host, int port) {
@@ -12,7 +12,7 @@ public record QueryEndpoint(String host, int port) {
 
     /** Parses {@code host:port}. */
     public static QueryEndpoint parse(String text) {
-        NodeEndpoint parsed = NodeEndpoint.parse(text);
+        DiskEndpoint parsed = DiskEndpoint.parse(text);
         return new QueryEndpoint(parsed.host(), parsed.port());
     }
 

@@ -14,7 +14,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DeletionId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
@@ -300,7 +300,7 @@ public final class RoutedMetadata implements Metadata {
                                     response.marker(),
                                     response.versioned(),
                                     response.expiry(),
-                                    response.erasedMs(),
+                                    response.purgedMs(),
                                     response.latestTags(),
                                     response.copyLease()),
                             response.fencedBy());
@@ -447,9 +447,9 @@ public final class RoutedMetadata implements Metadata {
     }
 
     @Override
-    public HeldShardsResponse shardsOnNode(
-            int partition, NodeId node, @Nullable ChunkId from, int chunksMax) {
-        FindHeldShards query = new FindHeldShards(partition, node, from, chunksMax);
+    public HeldShardsResponse shardsOnDisk(
+            int partition, DiskId disk, @Nullable ChunkId from, int chunksMax) {
+        FindHeldShards query = new FindHeldShards(partition, disk, from, chunksMax);
         return client.query(query, HeldShardsResponse.class, Deadline.in(deadline));
     }
 

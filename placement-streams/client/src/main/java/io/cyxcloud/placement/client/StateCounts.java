@@ -1,8 +1,7 @@
 package io.cyxcloud.placement.client;
 
-import java.util.stream.Stream;
 import io.cyxcloud.events.integrity.Alert;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
@@ -29,6 +28,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Queries partition owners for row counts. Owners count on demand, and spend at most a tenth of
@@ -68,16 +68,16 @@ public final class StateCounts implements AutoCloseable {
     }
 
     /**
-     * Returns chunk counts by shard availability, and the failures of these nodes that they
+     * Returns chunk counts by shard availability, and the failures of these disks that they
      * survive.
      *
      * @throws io.cyxcloud.placement.api.MetadataUnavailableException if a partition does not
      *     respond within the deadline
      */
-    public Counted<ChunkCount> chunks(int partitionCount, List<NodeInfo> nodes) {
+    public Counted<ChunkCount> chunks(int partitionCount, List<DiskInfo> disks) {
         return queryAllPartitions(
                 partitionCount,
-                partition -> new FindChunkCounts(partition, nodes),
+                partition -> new FindChunkCounts(partition, disks),
                 ChunkCountsResponse.class,
                 ChunkCountsResponse::counts,
                 ChunkCountsResponse::ageMs);

@@ -166,7 +166,7 @@ public final class PointInTimeRestore {
         if (!guard.allows(key, found, annotations, current)) {
             return impossible(change, "your policies do not allow it");
         }
-        if (found.erasedMs() > 0) {
+        if (found.purgedMs() > 0) {
             return impossible(change, "its earlier versions may have been purged");
         }
         // The command's condition covers only the time since the current object was read.

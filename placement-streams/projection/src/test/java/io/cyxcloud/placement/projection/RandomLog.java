@@ -17,11 +17,11 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.disk.DiskEvent.DiskFailed;
+import io.cyxcloud.events.disk.DiskEvent.DiskReturned;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.NodeEvent.NodeFailed;
-import io.cyxcloud.events.node.NodeEvent.NodeReturned;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent.RepairFailed;
@@ -39,11 +39,11 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
@@ -65,8 +65,8 @@ import org.apache.kafka.common.TopicPartition;
 final class RandomLog {
     static final int PARTITIONS = 2;
     private static final Day DAY = new Day("2026-12-21");
-    private static final List<NodeId> NODES =
-            IntStream.range(0, 6).mapToObj(i -> new NodeId("n" + i)).toList();
+    private static final List<DiskId> DISKS =
+            IntStream.range(0, 6).mapToObj(i -> new DiskId("n" + i)).toList();
 
     private final Random random;
 
@@ -130,7 +130,7 @@ final class RandomLog {
     private void chunk() {
         ChunkId chunk = new ChunkId(new StreamId(Given.id(random.nextInt(20))), random.nextInt(2));
         ShardId shard = new ShardId(chunk, random.nextInt(3));
-        NodeId node = node();
+        DiskId disk = disk();
         int partition = partition(chunk);
         switch (random.nextInt(12)) {
             case 0 ->
@@ -144,7 +144,7 @@ final class RandomLog {
                                     1,
                                     4_000,
                                     1_000,
-                                    NODES,
+                                    DISKS,
                                     timeMs,
                                     0,
                                     List.of()));
@@ -152,7 +152,7 @@ final class RandomLog {
                     add(
                             Topics.PLACEMENTS,
                             partition,
-                            new ShardRedirected(shard, node, node(), timeMs));
+                            new ShardRedirected(shard, disk, disk(), timeMs));
             case 2 -> add(Topics.CHUNK_EVENTS, partition, new QuorumSatisfied(chunk, 5));
             case 3 -> add(Topics.CHUNK_EVENTS, partition, new ChunkComplete(chunk));
             case 4 -> {
@@ -170,18 +170,18 @@ final class RandomLog {
                     add(
                             Topics.SHARD_EVENTS,
                             partition,
-                            new ShardMissing(shard, node, "reader", timeMs));
+                            new ShardMissing(shard, disk, "reader", timeMs));
             case 7 ->
                     add(
                             Topics.SHARD_EVENTS,
                             partition,
-                            new ShardCorrupt(shard, node, "scrub", "block 3", timeMs));
-            case 8 -> add(Topics.SHARD_EVENTS, partition, new ShardDeleted(shard, node, timeMs));
+                            new ShardCorrupt(shard, disk, "scrub", "block 3", timeMs));
+            case 8 -> add(Topics.SHARD_EVENTS, partition, new ShardDeleted(shard, disk, timeMs));
             default ->
                     add(
                             Topics.SHARD_EVENTS,
                             partition,
-                            new ShardStored(shard, node, 1_000, Bytes.EMPTY, timeMs));
+                            new ShardStored(shard, disk, 1_000, Bytes.EMPTY, timeMs));
         }
     }
 
@@ -195,7 +195,7 @@ final class RandomLog {
                             partition(chunk),
                             RepairScheduled.of(
                                     chunk,
-                                    List.of(new ShardTarget(0, node()), new ShardTarget(2, node())),
+                                    List.of(new ShardTarget(0, disk()), new ShardTarget(2, disk())),
                                     "two lost",
                                     1,
                                     timeMs,
@@ -204,12 +204,12 @@ final class RandomLog {
                     add(
                             Topics.REPAIR_EVENTS,
                             partition(chunk),
-                            new ShardRelocated(shard, node(), node(), timeMs, List.of(1, 2)));
+                            new ShardRelocated(shard, disk(), disk(), timeMs, List.of(1, 2)));
             default ->
                     add(
                             Topics.REPAIR_EVENTS,
                             partition(chunk),
-                            new RepairFailed(shard, node(), 2, "too \"late\"\\ {1,2}", timeMs));
+                            new RepairFailed(shard, disk(), 2, "too \"late\"\\ {1,2}", timeMs));
         }
     }
 
@@ -239,8 +239,8 @@ final class RandomLog {
                             Topics.IDENTITY_EVENTS,
                             0,
                             new UserDeleted(Given.command(number), "u", "" + number % 5, timeMs));
-            case 4 -> add(Topics.NODE_EVENTS, 0, new NodeFailed(node(), "silent", timeMs));
-            case 5 -> add(Topics.NODE_EVENTS, 0, new NodeReturned(node(), timeMs));
+            case 4 -> add(Topics.DISK_EVENTS, 0, new DiskFailed(disk(), "silent", timeMs));
+            case 5 -> add(Topics.DISK_EVENTS, 0, new DiskReturned(disk(), timeMs));
             case 6 -> add(Topics.CLUSTER_MAP, 0, map(number));
             case 7 -> {
                 AccountUsage usage = new AccountUsage(AccountKind.TENANT, "me", number, 2, 3);
@@ -284,25 +284,25 @@ final class RandomLog {
     private ClusterMap map(int epoch) {
         return new ClusterMap(
                 epoch,
-                NODES.subList(0, 1 + random.nextInt(NODES.size())).stream()
-                        .map(node ->
-                                new NodeInfo(
-                                        node,
-                                        new NodeLocation("dc1", "r" + random.nextInt(2)),
-                                        new NodeEndpoint("127.0.0.1", 7_101),
+                DISKS.subList(0, 1 + random.nextInt(DISKS.size())).stream()
+                        .map(disk ->
+                                new DiskInfo(
+                                        disk,
+                                        new DiskLocation("dc1", "r" + random.nextInt(2)),
+                                        new DiskEndpoint("127.0.0.1", 7_101),
                                         1L << 40,
                                         random.nextBoolean()
-                                                ? NodeHealth.HEALTHY
-                                                : NodeHealth.FAILED))
+                                                ? DiskHealth.HEALTHY
+                                                : DiskHealth.FAILED))
                         .toList());
     }
 
     private Heartbeat heartbeat(int sequence) {
         long usedBytes = random.nextInt(1_000_000);
         return new Heartbeat(
-                node(),
-                new NodeLocation("dc1", "r1"),
-                new NodeEndpoint("127.0.0.1", 7_101),
+                disk(),
+                new DiskLocation("dc1", "r1"),
+                new DiskEndpoint("127.0.0.1", 7_101),
                 1L << 40,
                 usedBytes,
                 0,
@@ -323,8 +323,8 @@ final class RandomLog {
                 -1);
     }
 
-    private NodeId node() {
-        return NODES.get(random.nextInt(NODES.size()));
+    private DiskId disk() {
+        return DISKS.get(random.nextInt(DISKS.size()));
     }
 
     private static int partition(ChunkId chunk) {

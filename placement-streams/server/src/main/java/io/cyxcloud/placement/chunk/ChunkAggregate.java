@@ -4,8 +4,8 @@ import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.StreamEvent;
+import io.cyxcloud.events.chunk.StreamEvent.DisksDown;
 import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
-import io.cyxcloud.events.chunk.StreamEvent.NodesDown;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.OnDemandPunctuator;
@@ -17,7 +17,7 @@ import io.cyxcloud.placement.chunk.core.GarbageDecider;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.chunk.core.GenerationDecider;
 import io.cyxcloud.placement.chunk.core.StreamFold;
-import io.cyxcloud.placement.chunk.core.UnavailableNodes;
+import io.cyxcloud.placement.chunk.core.UnavailableDisks;
 import io.cyxcloud.placement.row.StreamPhase;
 import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.runtime.Aggregate;
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Connects {@link ChunkDecider} and {@link CopyTables} to the tables of one chunk partition.
- * Punctuators run garbage collection and node scans in small steps. The wall clock schedules those
+ * Punctuators run garbage collection and disk scans in small steps. The wall clock schedules those
  * steps and timestamps outgoing records, but is never stored. Confined to the task's thread.
  */
 public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
@@ -57,7 +57,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     private final CopyTables copies;
     private final ObjectWatermarks watermarks;
     private final ReceivedReferences references;
-    private final NodeScanner nodes;
+    private final DiskScanner disks;
     private final TrimScan trims;
     private final ChunkView view;
     private final OnDemandPunctuator sweepPunctuator;
@@ -95,7 +95,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
         this.tables = new ChunkTables(context.rows());
         this.watermarks = new ObjectWatermarks(tables);
         this.references = new ReceivedReferences(context.rows(), context.evidence());
-        this.nodes = new NodeScanner(tables, scannedChunksPerStepMax);
+        this.disks = new DiskScanner(tables, scannedChunksPerStepMax);
         this.packs = new PackTables(context.rows(), this.limits);
         this.copies = new CopyTables(context.rows(), tables, this.limits);
         this.trims = new TrimScan(context.rows(), tables, packs, this.limits);
@@ -118,8 +118,8 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     }
 
     @Override
-    public UnavailableNodes unavailable() {
-        return nodes.unavailable();
+    public UnavailableDisks unavailable() {
+        return disks.unavailable();
     }
 
     @Override
@@ -151,7 +151,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
                     watermarks.apply(watermark);
                 }
             }
-            case NodesDown nodesDown -> nodes.apply(nodesDown);
+            case DisksDown disksDown -> disks.apply(disksDown);
             case HistoryTrimmed trim -> trims.apply(trim);
             case StreamEvent.ForStream ofStream -> {
                 references.add(ofStream);
@@ -182,7 +182,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
         var decider =
                 new GarbageDecider(
                         limits,
-                        nodes.unavailable(),
+                        disks.unavailable(),
                         watermarks.sweepTimeMs(wallClockMs),
                         watermarks.timeMs(),
                         watermarks.isCurrent(wallClockMs));
@@ -199,9 +199,9 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
 
     private boolean scanStep() {
         ChunkOutputs outputs = newOutputs();
-        context.apply(change(() -> nodes.step(decider(), outputs), outputs::toList));
+        context.apply(change(() -> disks.step(decider(), outputs), outputs::toList));
         context.apply(change(trims::step, List::of));
-        return nodes.hasWork() || trims.isPending();
+        return disks.hasWork() || trims.isPending();
     }
 
     private Change<Void> change(List<ChunkDecision> decisions, InputRecord at) {
@@ -243,13 +243,13 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
         if (hasSweepWork()) {
             sweepPunctuator.wake();
         }
-        if (nodes.hasWork() || trims.isPending()) {
+        if (disks.hasWork() || trims.isPending()) {
             scanPunctuator.wake();
         }
     }
 
     private ChunkDecider decider() {
-        return new ChunkDecider(limits, nodes.unavailable(), trims.latest(), watermarks.timeMs());
+        return new ChunkDecider(limits, disks.unavailable(), trims.latest(), watermarks.timeMs());
     }
 
     private ChunkOutputs newOutputs() {

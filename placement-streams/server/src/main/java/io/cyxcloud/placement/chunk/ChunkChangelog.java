@@ -3,7 +3,7 @@ package io.cyxcloud.placement.chunk;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.placement.row.ChunkRow;
@@ -43,7 +43,7 @@ public final class ChunkChangelog {
      * placement gets the longest one allowed.
      *
      * @param value null for a deleted row
-     * @return empty if the chunk was never placed, was released, or lacks a node for some shard
+     * @return empty if the chunk was never placed, was released, or lacks a disk for some shard
      */
     public static Optional<ChunkPlaced> placement(ChunkId chunk, byte @Nullable [] value) {
         ChunkRow row = value == null ? ChunkRow.EMPTY : ChunkView.CHUNK.decode(value);
@@ -51,7 +51,7 @@ public final class ChunkChangelog {
         if (shape == null || row.released()) {
             return Optional.empty();
         }
-        List<NodeId> nodes = new ArrayList<>();
+        List<DiskId> disks = new ArrayList<>();
         List<ShardHolder> assignedFirst =
                 row.holders().stream()
                         .sorted(
@@ -59,11 +59,11 @@ public final class ChunkChangelog {
                                         .thenComparing(holder -> !holder.assigned()))
                         .toList();
         for (ShardHolder holder : assignedFirst) {
-            if (holder.index() == nodes.size() && !nodes.contains(holder.node())) {
-                nodes.add(holder.node());
+            if (holder.index() == disks.size() && !disks.contains(holder.disk())) {
+                disks.add(holder.disk());
             }
         }
-        if (nodes.size() != shape.scheme().totalShards()) {
+        if (disks.size() != shape.scheme().totalShards()) {
             return Optional.empty();
         }
         return Optional.of(
@@ -74,7 +74,7 @@ public final class ChunkChangelog {
                         shape.mapEpoch(),
                         shape.lengthBytes(),
                         shape.shardSizeBytes(),
-                        nodes,
+                        disks,
                         shape.placedMs(),
                         shape.placedMs() + StreamManifest.LEASE_MS_MAX,
                         shape.datacenters()));

@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  * other or to the background steps, so a replay may differ from the live store in:
  *
  * <ul>
- *   <li>the progress of garbage sweeps and node scans, including deletions and tombstones;
+ *   <li>the progress of garbage sweeps and disk scans, including deletions and tombstones;
  *   <li>streams without a known placement, whose lease starts at a sweep;
  *   <li>the times from which a pack is compacted or deleted;
- *   <li>the nodes of a re-encoded stream, which include those of its deleted chunks;
- *   <li>released copies and erased holders, which a sweep drops;
+ *   <li>the disks of a re-encoded stream, which include those of its deleted chunks;
+ *   <li>released copies and purged holders, which a sweep drops;
  *   <li>positions, which a digest lists separately.
  * </ul>
  */
@@ -65,7 +65,7 @@ final class ChunkDigestFilter implements DigestFilter {
                         StreamPhase.KEPT,
                         0,
                         0,
-                        reencoded == null ? row.nodes() : List.of(),
+                        reencoded == null ? row.disks() : List.of(),
                         0,
                         pack == null ? null : pack.withTimes(0, 0, 0),
                         reencoded == null ? null : reencoded.withDeletion(0, 0),

@@ -1,6 +1,6 @@
 package io.cyxcloud.placement.chunk;
 
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.api.query.CompactionReason;
@@ -16,19 +16,19 @@ import org.apache.kafka.common.utils.Bytes;
  * <pre>
  * 'C', 'E', 'F', 'G'                              copies; see {@link CopyKeys}
  * 'D'  stream(16)                                 index of streams that are being deleted, and of
- *                                                 packs with erased or uncommitted entries
+ *                                                 packs with purged or uncommitted entries
  * 'M'  stream(16) removed(8) version(16)          member of a pack; removed is 0 while it exists
  * 'P'  reason(1) since(8) stream(16)              index of packs to compact; no value
  * 'T'  partition(4)                               latest history trim of an object partition
  * 'W'                                             a scan for trimmed streams is pending; no value
  * 'c'  stream(16) index(4)                        chunk
  * 'f'  partition(4)                               watermark of an object partition
- * 'g'                                             down and draining nodes
- * 'h'  escaped-node stream(16)                    index of streams with a current, former or
- *                                                 planned shard on the node; no value
+ * 'g'                                             down and draining disks
+ * 'h'  escaped-disk stream(16)                    index of streams with a current, former or
+ *                                                 planned shard on the disk; no value
  * 'q'  due(8) stream(16)                          index of streams by due time; no value
  * 't'  stream(16)                                 stream
- * 'w'  node                                       position of the scan over the node's chunks
+ * 'w'  disk                                       position of the scan over the disk's chunks
  * </pre>
  */
 final class ChunkKeys {
@@ -84,17 +84,17 @@ final class ChunkKeys {
         return new KeyBuilder('t').uuid(stream.value()).key();
     }
 
-    static Bytes nodesDown() {
+    static Bytes disksDown() {
         return new KeyBuilder('g').key();
     }
 
-    static Bytes streamOnNode(NodeId node, StreamId stream) {
-        return new KeyBuilder('h').escaped(node.value()).uuid(stream.value()).key();
+    static Bytes streamOnDisk(DiskId disk, StreamId stream) {
+        return new KeyBuilder('h').escaped(disk.value()).uuid(stream.value()).key();
     }
 
-    /** Returns the key prefix of all streams on a node. */
-    static Bytes streamsOnNode(NodeId node) {
-        return new KeyBuilder('h').escaped(node.value()).key();
+    /** Returns the key prefix of all streams on a disk. */
+    static Bytes streamsOnDisk(DiskId disk) {
+        return new KeyBuilder('h').escaped(disk.value()).key();
     }
 
     /** Extracts the stream id from a key of any index. */
@@ -103,14 +103,14 @@ final class ChunkKeys {
         return new StreamId(new UUID(key.getLong(), key.getLong()));
     }
 
-    static Bytes nodeScan(NodeId node) {
-        return new KeyBuilder('w').text(node.value()).key();
+    static Bytes diskScan(DiskId disk) {
+        return new KeyBuilder('w').text(disk.value()).key();
     }
 
-    /** Extracts the node id from a node scan key. */
-    static NodeId nodeOfScanKey(Bytes row) {
+    /** Extracts the disk id from a disk scan key. */
+    static DiskId diskOfScanKey(Bytes row) {
         byte[] bytes = row.get();
-        return new NodeId(new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8));
+        return new DiskId(new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8));
     }
 
     static Bytes suspect(StreamId stream) {

@@ -4,14 +4,14 @@ import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.chunk.ShardHolder;
-import io.cyxcloud.events.node.MembershipCommand;
-import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
-import io.cyxcloud.events.node.NodeCommand;
-import io.cyxcloud.events.node.NodeCommand.DeleteShards;
+import io.cyxcloud.events.disk.DiskCommand;
+import io.cyxcloud.events.disk.DiskCommand.DeleteShards;
+import io.cyxcloud.events.disk.MembershipCommand;
+import io.cyxcloud.events.disk.MembershipCommand.ReportDrainProgress;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.placement.chunk.core.ChunkDecision;
 import io.cyxcloud.placement.runtime.EventIds;
@@ -28,8 +28,8 @@ final class ChunkOutputs {
     private static final OutputTopic<ChunkEvent> EVENTS = new OutputTopic<>(Topics.CHUNK_EVENTS);
     private static final OutputTopic<ShardEvent> SHARD_EVENTS =
             new OutputTopic<>(Topics.SHARD_EVENTS);
-    private static final OutputTopic<NodeCommand> NODE_COMMANDS =
-            new OutputTopic<>(Topics.NODE_COMMANDS);
+    private static final OutputTopic<DiskCommand> DISK_COMMANDS =
+            new OutputTopic<>(Topics.DISK_COMMANDS);
     private static final OutputTopic<MembershipCommand> MEMBERSHIP_COMMANDS =
             new OutputTopic<>(Topics.MEMBERSHIP_COMMANDS);
 
@@ -67,37 +67,37 @@ final class ChunkOutputs {
         ChunkId chunk = decision.chunk();
         for (ShardHolder copy : decision.surplus()) {
             var retired =
-                    new ShardRetired(new ShardId(chunk, copy.index()), copy.node(), wallClockMs);
+                    new ShardRetired(new ShardId(chunk, copy.index()), copy.disk(), wallClockMs);
             outputs.add(SHARD_EVENTS.record(key(chunk), retired, wallClockMs));
         }
         for (ShardHolder copy : decision.deletions()) {
-            addDeletions(copy.node(), List.of(new ShardId(chunk, copy.index())), wallClockMs);
+            addDeletions(copy.disk(), List.of(new ShardId(chunk, copy.index())), wallClockMs);
         }
     }
 
-    /** Adds the commands that delete shards from a node, unless deletion is on hold. */
-    void addDeletions(NodeId node, List<ShardId> shards, long atMs) {
+    /** Adds the commands that delete shards from a disk, unless deletion is on hold. */
+    void addDeletions(DiskId disk, List<ShardId> shards, long atMs) {
         if (isDeletionHeld) {
             return;
         }
-        SinkKey key = new SinkKey(SinkKey.BY_KEY, RecordKeys.ofText(node.value()));
+        SinkKey key = new SinkKey(SinkKey.BY_KEY, RecordKeys.ofText(disk.value()));
         for (int from = 0; from < shards.size(); from += DeleteShards.SHARDS_MAX) {
             int end = Math.min(shards.size(), from + DeleteShards.SHARDS_MAX);
-            var command = new DeleteShards(node, shards.subList(from, end), atMs);
-            outputs.add(NODE_COMMANDS.record(key, command, wallClockMs));
+            var command = new DeleteShards(disk, shards.subList(from, end), atMs);
+            outputs.add(DISK_COMMANDS.record(key, command, wallClockMs));
         }
     }
 
     /**
-     * Adds the result of a complete scan of a draining node.
+     * Adds the result of a complete scan of a draining disk.
      *
-     * @param shardCount the number of shards without a copy on a remaining node
+     * @param shardCount the number of shards without a copy on a remaining disk
      * @param bytes the total size of those shards
      */
-    void addDrainProgress(NodeId node, long epoch, long shardCount, long bytes) {
+    void addDrainProgress(DiskId disk, long epoch, long shardCount, long bytes) {
         var report =
-                new ReportDrainProgress(node, partition, epoch, shardCount, bytes, wallClockMs);
-        SinkKey key = new SinkKey(0, RecordKeys.ofText(node.value()));
+                new ReportDrainProgress(disk, partition, epoch, shardCount, bytes, wallClockMs);
+        SinkKey key = new SinkKey(0, RecordKeys.ofText(disk.value()));
         outputs.add(MEMBERSHIP_COMMANDS.record(key, report, wallClockMs));
     }
 

@@ -1,7 +1,7 @@
 package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.chunk.core.ChunkTally;
 import io.cyxcloud.placement.row.ChunkRow;
@@ -12,7 +12,7 @@ import java.util.List;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Counts chunk rows by health. Each row is evaluated against the nodes that are unavailable when it
+ * Counts chunk rows by health. Each row is evaluated against the disks that are unavailable when it
  * is visited.
  */
 final class ChunkRowCounter implements CachedRowCounter.Tally<List<ChunkCount>> {
@@ -20,8 +20,8 @@ final class ChunkRowCounter implements CachedRowCounter.Tally<List<ChunkCount>> 
     private final Rows rows;
     private final ChunkStatus status;
 
-    ChunkRowCounter(Rows rows, ChunkStatus status, List<NodeInfo> nodes) {
-        this.tally = new ChunkTally(nodes);
+    ChunkRowCounter(Rows rows, ChunkStatus status, List<DiskInfo> disks) {
+        this.tally = new ChunkTally(disks);
         this.rows = rows;
         this.status = status;
     }

@@ -2,7 +2,7 @@ package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.chunk.core.ChunkDecision;
@@ -11,7 +11,7 @@ import io.cyxcloud.placement.chunk.core.ChunkState.Chunk;
 import io.cyxcloud.placement.chunk.core.PackFold;
 import io.cyxcloud.placement.chunk.core.RemnantRules;
 import io.cyxcloud.placement.row.ChunkRow;
-import io.cyxcloud.placement.row.NodesDownRow;
+import io.cyxcloud.placement.row.DisksDownRow;
 import io.cyxcloud.placement.row.ScanCursorRow;
 import io.cyxcloud.placement.row.StreamPhase;
 import io.cyxcloud.placement.row.StreamRow;
@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the chunks and streams of one partition in {@link Rows}, with stream indexes by due time
- * and by node.
+ * and by disk.
  */
 final class ChunkTables implements ChunkState {
     static final AvroCodec<StreamRow> STREAM = AvroCodec.strict(StreamRow.class);
-    private static final AvroCodec<NodesDownRow> DOWN = AvroCodec.strict(NodesDownRow.class);
+    private static final AvroCodec<DisksDownRow> DOWN = AvroCodec.strict(DisksDownRow.class);
     private static final AvroCodec<ScanCursorRow> SCAN = AvroCodec.strict(ScanCursorRow.class);
     private static final AvroCodec<WatermarkRow> WATERMARK = AvroCodec.strict(WatermarkRow.class);
 
@@ -58,7 +58,7 @@ final class ChunkTables implements ChunkState {
     }
 
     /**
-     * Writes a decision's rows. A released chunk is removed once no node holds any of its shards.
+     * Writes a decision's rows. A released chunk is removed once no disk holds any of its shards.
      */
     void store(ChunkDecision decision) {
         ChunkId chunk = decision.chunk();
@@ -104,13 +104,13 @@ final class ChunkTables implements ChunkState {
                 dueFromMs = Math.min(dueFromMs, dueAfter);
             }
         }
-        List<NodeId> nodesBefore = before == null ? List.of() : before.nodes();
-        List<NodeId> nodesAfter = after == null ? List.of() : after.nodes();
-        if (!nodesBefore.equals(nodesAfter)) {
-            without(nodesBefore, nodesAfter)
-                    .forEach(node -> rows.drop(ChunkKeys.streamOnNode(node, stream)));
-            without(nodesAfter, nodesBefore)
-                    .forEach(node -> rows.mark(ChunkKeys.streamOnNode(node, stream)));
+        List<DiskId> disksBefore = before == null ? List.of() : before.disks();
+        List<DiskId> disksAfter = after == null ? List.of() : after.disks();
+        if (!disksBefore.equals(disksAfter)) {
+            without(disksBefore, disksAfter)
+                    .forEach(disk -> rows.drop(ChunkKeys.streamOnDisk(disk, stream)));
+            without(disksAfter, disksBefore)
+                    .forEach(disk -> rows.mark(ChunkKeys.streamOnDisk(disk, stream)));
         }
         boolean isSuspect = RemnantRules.isSuspect(after);
         if (isSuspect != RemnantRules.isSuspect(before)) {
@@ -121,7 +121,7 @@ final class ChunkTables implements ChunkState {
             }
         }
         if (isKeptStream(before) && !isKeptStream(after)) {
-            dropAll(CopyKeys.erasures(stream));
+            dropAll(CopyKeys.purges(stream));
         }
         if (isKeptPack(before) || isKeptPack(after)) {
             replacePack(stream, before, after);
@@ -205,45 +205,45 @@ final class ChunkTables implements ChunkState {
     }
 
     /**
-     * Returns the streams with shards on a node, starting at {@code first}, in unsigned id order.
+     * Returns the streams with shards on a disk, starting at {@code first}, in unsigned id order.
      */
-    List<StreamId> streamsOn(NodeId node, StreamId first, int countMax) {
+    List<StreamId> streamsOn(DiskId disk, StreamId first, int countMax) {
         return rows.list(
-                ChunkKeys.streamOnNode(node, first),
-                StoreKeys.after(ChunkKeys.streamsOnNode(node)),
+                ChunkKeys.streamOnDisk(disk, first),
+                StoreKeys.after(ChunkKeys.streamsOnDisk(disk)),
                 countMax,
                 (key, _) -> ChunkKeys.indexedStream(key));
     }
 
-    NodesDownRow down() {
-        NodesDownRow row = rows.find(DOWN, ChunkKeys.nodesDown());
-        return row == null ? NodesDownRow.NONE : row;
+    DisksDownRow down() {
+        DisksDownRow row = rows.find(DOWN, ChunkKeys.disksDown());
+        return row == null ? DisksDownRow.NONE : row;
     }
 
-    void putDown(NodesDownRow row) {
-        rows.put(DOWN, ChunkKeys.nodesDown(), row);
+    void putDown(DisksDownRow row) {
+        rows.put(DOWN, ChunkKeys.disksDown(), row);
     }
 
-    /** Returns the unfinished scans by node. */
-    NavigableMap<NodeId, ScanCursorRow> scans() {
-        NavigableMap<NodeId, ScanCursorRow> scans = new TreeMap<>();
+    /** Returns the unfinished scans by disk. */
+    NavigableMap<DiskId, ScanCursorRow> scans() {
+        NavigableMap<DiskId, ScanCursorRow> scans = new TreeMap<>();
         Bytes table = StoreKeys.table('w');
         rows.scan(
                 table,
                 StoreKeys.after(table),
                 (key, row) -> {
-                    scans.put(ChunkKeys.nodeOfScanKey(key), SCAN.decode(row));
+                    scans.put(ChunkKeys.diskOfScanKey(key), SCAN.decode(row));
                     return true;
                 });
         return scans;
     }
 
-    void putScan(NodeId node, ScanCursorRow row) {
-        rows.put(SCAN, ChunkKeys.nodeScan(node), row);
+    void putScan(DiskId disk, ScanCursorRow row) {
+        rows.put(SCAN, ChunkKeys.diskScan(disk), row);
     }
 
-    void dropScan(NodeId node) {
-        rows.drop(ChunkKeys.nodeScan(node));
+    void dropScan(DiskId disk) {
+        rows.drop(ChunkKeys.diskScan(disk));
     }
 
     @Nullable WatermarkRow watermark(int objectPartition) {
@@ -254,8 +254,8 @@ final class ChunkTables implements ChunkState {
         rows.put(WATERMARK, ChunkKeys.watermark(objectPartition), row);
     }
 
-    private static List<NodeId> without(List<NodeId> nodes, List<NodeId> others) {
-        Set<NodeId> remaining = new LinkedHashSet<>(nodes);
+    private static List<DiskId> without(List<DiskId> disks, List<DiskId> others) {
+        Set<DiskId> remaining = new LinkedHashSet<>(disks);
         remaining.removeAll(new HashSet<>(others));
         return List.copyOf(remaining);
     }

@@ -3,26 +3,26 @@ package io.cyxcloud.placement.chunk;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindCodedStreams;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPackMembers;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPacks;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
-import io.cyxcloud.placement.api.query.MetadataQuery.FindSharedErasures;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindSharedPurges;
 import io.cyxcloud.placement.api.query.MetadataResponse.CodedStreamsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.GenerationsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.PackMembersResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.PacksResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.RemnantsResponse;
-import io.cyxcloud.placement.api.query.MetadataResponse.SharedErasuresResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.SharedPurgesResponse;
 import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
 import io.cyxcloud.placement.chunk.core.RemnantRules;
-import io.cyxcloud.placement.chunk.core.UnavailableNodes;
+import io.cyxcloud.placement.chunk.core.UnavailableDisks;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
@@ -50,7 +50,7 @@ public final class ChunkView implements PartitionView {
     private final long horizonMs;
     private final PartitionDigester digests;
     private final CachedRowCounter<List<ChunkCount>> counts;
-    private final Supplier<UnavailableNodes> unavailable;
+    private final Supplier<UnavailableDisks> unavailable;
 
     /**
      * A purge waits for the packs with a member that was removed before this time, Unix ms. It only
@@ -58,8 +58,8 @@ public final class ChunkView implements PartitionView {
      */
     private volatile long purgedMs;
 
-    /** The fold does not know where the nodes are, so the queries for counts supply that. */
-    private volatile List<NodeInfo> nodes = List.of();
+    /** The fold does not know where the disks are, so the queries for counts supply that. */
+    private volatile List<DiskInfo> disks = List.of();
 
     /**
      * Creates a view.
@@ -84,7 +84,7 @@ public final class ChunkView implements PartitionView {
         this.unavailable = status::unavailable;
         this.counts =
                 new CachedRowCounter<>(
-                        open, rows, 'c', () -> new ChunkRowCounter(rows, status, nodes));
+                        open, rows, 'c', () -> new ChunkRowCounter(rows, status, disks));
     }
 
     @Override
@@ -105,22 +105,22 @@ public final class ChunkView implements PartitionView {
         return digests;
     }
 
-    /** Returns the counter of this partition's chunks. Later scans use these nodes, if any. */
-    public CachedRowCounter<List<ChunkCount>> counts(List<NodeInfo> located) {
+    /** Returns the counter of this partition's chunks. Later scans use these disks, if any. */
+    public CachedRowCounter<List<ChunkCount>> counts(List<DiskInfo> located) {
         if (!located.isEmpty()) {
-            nodes = located;
+            disks = located;
         }
         return counts;
     }
 
     /**
-     * Returns the shards recorded for a node, in the order of the node's inventory.
+     * Returns the shards recorded for a disk, in the order of the disk's inventory.
      *
      * @param from the first chunk to examine, or null to start at the beginning
      * @param chunksMax the maximum number of chunks to examine
      */
-    public HeldShardsResponse heldShards(NodeId node, @Nullable ChunkId from, int chunksMax) {
-        return open.read(() -> new NodeShardScan(rows, node, chunksMax).from(from));
+    public HeldShardsResponse heldShards(DiskId disk, @Nullable ChunkId from, int chunksMax) {
+        return open.read(() -> new DiskShardScan(rows, disk, chunksMax).from(from));
     }
 
     /** Returns a page of the packs to compact. */
@@ -141,9 +141,9 @@ public final class ChunkView implements PartitionView {
         });
     }
 
-    /** Returns a page of the erased objects whose bytes a copy keeps. */
-    public SharedErasuresResponse sharedErasures(FindSharedErasures find) {
-        return open.readAtomically(() -> new SharedErasureScan(rows, horizonMs).find(find));
+    /** Returns a page of the purged objects whose bytes a copy keeps. */
+    public SharedPurgesResponse sharedPurges(FindSharedPurges find) {
+        return open.readAtomically(() -> new SharedPurgeScan(rows, horizonMs).find(find));
     }
 
     /** Returns a page of the members of some packs. */
@@ -180,7 +180,7 @@ public final class ChunkView implements PartitionView {
     }
 
     private List<ChunkLocation> locate(StreamId stream, int first, int count) {
-        UnavailableNodes unavailableNow = unavailable.get();
+        UnavailableDisks unavailableNow = unavailable.get();
         int last = (int) Math.min(Integer.MAX_VALUE, (long) first + count - 1);
         List<ChunkLocation> found = new ArrayList<>();
         rows.scan(

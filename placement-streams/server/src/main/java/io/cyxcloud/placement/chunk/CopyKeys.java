@@ -15,7 +15,7 @@ import org.apache.kafka.common.utils.Bytes;
  *
  * <pre>
  * 'C'  stream(16) removed(8) owner(16) copy(8)  the key of a copy; removed is 0 while it exists
- * 'E'  stream(16) bucket(16) key                a holder of a kept stream was erased; no value
+ * 'E'  stream(16) bucket(16) key                a holder of a kept stream was purged; no value
  * 'F'  stream(16) owner(16) copy(8)             the time at which a copy was removed
  * 'G'  removed(8) stream(16) owner(16) copy(8)  index of removed copies by that time; no value
  * </pre>
@@ -69,7 +69,7 @@ final class CopyKeys {
         return new Copy(new StreamId(uuid(key)), new OwnerId(uuid(key)), key.getLong());
     }
 
-    static Bytes erasure(StreamId stream, ObjectName object) {
+    static Bytes purge(StreamId stream, ObjectName object) {
         return new KeyBuilder('E')
                 .uuid(stream.value())
                 .uuid(object.bucket().value())
@@ -77,17 +77,17 @@ final class CopyKeys {
                 .key();
     }
 
-    /** Returns the key prefix of all erased holders of a stream. */
-    static Bytes erasures(StreamId stream) {
+    /** Returns the key prefix of all purged holders of a stream. */
+    static Bytes purges(StreamId stream) {
         return new KeyBuilder('E').uuid(stream.value()).key();
     }
 
-    static StreamId erasureStream(Bytes erasure) {
-        return new StreamId(uuid(ByteBuffer.wrap(erasure.get()).position(1)));
+    static StreamId purgeStream(Bytes purge) {
+        return new StreamId(uuid(ByteBuffer.wrap(purge.get()).position(1)));
     }
 
-    static ObjectName erasureObject(Bytes erasure) {
-        ByteBuffer key = ByteBuffer.wrap(erasure.get()).position(1 + UUID_BYTES);
+    static ObjectName purgeObject(Bytes purge) {
+        ByteBuffer key = ByteBuffer.wrap(purge.get()).position(1 + UUID_BYTES);
         return new ObjectName(
                 new BucketId(uuid(key)), StandardCharsets.UTF_8.decode(key).toString());
     }

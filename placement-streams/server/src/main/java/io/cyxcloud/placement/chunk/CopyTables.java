@@ -22,7 +22,7 @@ import org.apache.kafka.common.utils.Bytes;
 /**
  * Applies references and releases to the streams of one chunk partition that are no packs. Each
  * reference of a copy has a row, which makes repeated events harmless. The row outlives its release
- * by the history window, unless the copy is erased, so an erasure ends no other key's history.
+ * by the history window, unless the copy is purged, so a purge ends no other key's history.
  * Confined to the task's thread.
  */
 final class CopyTables {
@@ -55,7 +55,7 @@ final class CopyTables {
         if (event instanceof StreamReleased released
                 && released.object() != null
                 && after.phase() == StreamPhase.KEPT) {
-            rows.mark(CopyKeys.erasure(event.stream(), released.object()));
+            rows.mark(CopyKeys.purge(event.stream(), released.object()));
         }
         return switch (event) {
             case StreamReferenced of when of.copyId() != 0 ->
@@ -118,14 +118,14 @@ final class CopyTables {
         Copy copy = new Copy(event.stream(), event.owner(), event.copyId());
         Bytes key = CopyKeys.holder(copy, 0);
         byte[] name = rows.findBytes(key);
-        if (event.erased()) {
+        if (event.purged()) {
             dropRemoved(copy);
         }
         if (name == null) {
             return 0;
         }
         rows.drop(key);
-        if (!event.erased()) {
+        if (!event.purged()) {
             long atMs = event.atMs();
             rows.putBytes(CopyKeys.holder(copy, atMs), name);
             rows.putBytes(

@@ -4,7 +4,7 @@ import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkReleased;
 import io.cyxcloud.events.chunk.ChunkEvent.QuorumMissing;
 import io.cyxcloud.events.chunk.ShardHolder;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.chunk.core.ChunkDecision;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies {@link GarbageDecider} to the due streams of one partition in bounded steps. Shard
- * deletions are batched into one command per node and step.
+ * deletions are batched into one command per disk and step.
  */
 final class GarbageSweep {
     /** Keeps a step at about 10 ms. A longer step would delay write acknowledgements. */
@@ -39,7 +39,7 @@ final class GarbageSweep {
         if (decider.logMs() <= 0) {
             return;
         }
-        Map<NodeId, List<ShardId>> deletions = new TreeMap<>();
+        Map<DiskId, List<ShardId>> deletions = new TreeMap<>();
         List<QuorumMissing> alarms = new ArrayList<>();
         int budget = CHUNKS_PER_STEP_MAX;
         for (StreamId stream : tables.due(decider.logMs(), STREAMS_PER_STEP_MAX)) {
@@ -63,12 +63,12 @@ final class GarbageSweep {
                 }
                 for (ShardHolder copy : chunk.deletions()) {
                     deletions
-                            .computeIfAbsent(copy.node(), _ -> new ArrayList<>())
+                            .computeIfAbsent(copy.disk(), _ -> new ArrayList<>())
                             .add(new ShardId(chunk.chunk(), copy.index()));
                 }
             }
         }
-        deletions.forEach((node, shards) -> outputs.addDeletions(node, shards, decider.logMs()));
+        deletions.forEach((disk, shards) -> outputs.addDeletions(disk, shards, decider.logMs()));
         if (!alarms.isEmpty()) {
             LOG.error(
                     "{} committed chunks have too few acknowledged shards in the log; the first, {},"

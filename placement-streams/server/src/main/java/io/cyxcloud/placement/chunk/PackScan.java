@@ -13,7 +13,7 @@ import io.cyxcloud.placement.api.query.PackCandidate;
 import io.cyxcloud.placement.api.query.PackMember;
 import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
 import io.cyxcloud.placement.chunk.core.PackFold;
-import io.cyxcloud.placement.chunk.core.UnavailableNodes;
+import io.cyxcloud.placement.chunk.core.UnavailableDisks;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.PackMemberRow;
 import io.cyxcloud.placement.row.PackRow;
@@ -46,7 +46,7 @@ final class PackScan {
      *     Unix ms
      */
     PacksResponse packs(
-            FindPacks find, long horizonMs, long purgedMs, UnavailableNodes unavailable) {
+            FindPacks find, long horizonMs, long purgedMs, UnavailableDisks unavailable) {
         long beforeMs = find.beforeMs();
         if (find.reason() == CompactionReason.GARBAGE) {
             beforeMs = Math.min(beforeMs, Math.max(beforeMs - horizonMs, trimmedMs() + 1));

@@ -49,7 +49,7 @@ final class PackTables {
         PackRow pack =
                 switch (event) {
                     case PackReferenced referenced -> reference(row.pack(), referenced);
-                    // An erasure may name a pack that is already being deleted.
+                    // A purge may name a pack that is already being deleted.
                     case PackReleased released ->
                             row.pack() == null || !(isKept || row.isOwned())
                                     ? null

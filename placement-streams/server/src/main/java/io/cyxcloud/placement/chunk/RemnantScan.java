@@ -2,7 +2,7 @@ package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.value.CopyLease;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
@@ -54,7 +54,7 @@ final class RemnantScan {
     }
 
     private RemnantsResponse scan(FindRemnants find) {
-        // An erased stream is due when the leases of its copies have ended.
+        // A purged stream is due when the leases of its copies have ended.
         long copiesEndMs = rules.purgeMs() + CopyLease.DURATION_MS_MAX;
         List<Range> ranges =
                 List.of(
@@ -101,35 +101,35 @@ final class RemnantScan {
         if (row == null || kind == null) {
             return;
         }
-        List<NodeId> nodes = kind == RemnantKind.DELETING ? holders(stream, row) : List.of();
-        if (kind != RemnantKind.DELETING || !nodes.isEmpty()) {
+        List<DiskId> disks = kind == RemnantKind.DELETING ? holders(stream, row) : List.of();
+        if (kind != RemnantKind.DELETING || !disks.isEmpty()) {
             found.add(
                     new Remnant(
                             stream,
                             kind,
                             kind == RemnantKind.LEASED ? row.leaseEndMs() : row.dueMs(),
-                            nodes));
+                            disks));
         }
     }
 
     /**
-     * Returns the nodes that may still hold a shard. Beyond the page's budget, those that ever did.
+     * Returns the disks that may still hold a shard. Beyond the page's budget, those that ever did.
      */
-    private List<NodeId> holders(StreamId stream, StreamRow row) {
+    private List<DiskId> holders(StreamId stream, StreamRow row) {
         if (chunksRead >= CHUNKS_PER_PAGE_MAX) {
-            return row.nodes();
+            return row.disks();
         }
-        Set<NodeId> nodes = new TreeSet<>();
+        Set<DiskId> disks = new TreeSet<>();
         Bytes prefix = ChunkKeys.chunks(stream);
         rows.scan(
                 prefix,
                 StoreKeys.after(prefix),
                 (_, chunk) -> {
-                    nodes.addAll(ChunkView.CHUNK.decode(chunk).nodes());
+                    disks.addAll(ChunkView.CHUNK.decode(chunk).disks());
                     chunksRead++;
                     return true;
                 });
-        return List.copyOf(nodes);
+        return List.copyOf(disks);
     }
 
     /** Returns the offset of each object partition's latest trim; -1 or absent for none. */

@@ -83,7 +83,7 @@ public final class CheckpointCut {
                     case StreamEvent.ForStream e -> hasCommand(e.partition(), e.offset());
                     case StreamEvent.ObjectWatermark e -> hasCommand(e.partition(), e.offset());
                     case StreamEvent.HistoryTrimmed e -> hasCommand(e.partition(), e.offset());
-                    case StreamEvent.NodesDown _ -> true;
+                    case StreamEvent.DisksDown _ -> true;
                 };
     }
 

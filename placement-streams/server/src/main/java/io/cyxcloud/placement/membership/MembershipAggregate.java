@@ -1,21 +1,21 @@
 package io.cyxcloud.placement.membership;
 
 import io.cyxcloud.events.chunk.StreamEvent;
-import io.cyxcloud.events.chunk.StreamEvent.NodesDown;
+import io.cyxcloud.events.chunk.StreamEvent.DisksDown;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.RecordDecoder;
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.MembershipCommand;
-import io.cyxcloud.events.node.MembershipCommand.AdminCommand;
-import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
-import io.cyxcloud.events.node.MembershipCommand.ReportUnreachable;
-import io.cyxcloud.events.node.NodeEvent;
-import io.cyxcloud.events.node.NodeEvent.AdminCommandDecided;
+import io.cyxcloud.events.disk.DiskEvent;
+import io.cyxcloud.events.disk.DiskEvent.AdminCommandDecided;
+import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.disk.MembershipCommand;
+import io.cyxcloud.events.disk.MembershipCommand.AdminCommand;
+import io.cyxcloud.events.disk.MembershipCommand.ReportDrainProgress;
+import io.cyxcloud.events.disk.MembershipCommand.ReportUnreachable;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.placement.membership.core.MembershipDecider;
 import io.cyxcloud.placement.row.AdminCommandOutcome;
 import io.cyxcloud.placement.row.AdminOutcomesRow;
@@ -41,8 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns heartbeats, admin commands and timeouts into node events and cluster maps, and broadcasts
- * the down and draining nodes to every chunk partition. Confined to the task's thread.
+ * Turns heartbeats, admin commands and timeouts into disk events and cluster maps, and broadcasts
+ * the down and draining disks to every chunk partition. Confined to the task's thread.
  *
  * <p>This aggregate is the cluster's failure detector, so it reads the wall clock and keeps
  * liveness in memory. Its decisions enter the log as facts. The store holds the latest cluster map
@@ -58,23 +58,23 @@ public final class MembershipAggregate implements Aggregate<Void> {
     private static final AvroCodec<AdminOutcomesRow> OUTCOMES =
             AvroCodec.strict(AdminOutcomesRow.class);
     private static final AvroCodec<ClusterMap> MAP = AvroCodec.strict(ClusterMap.class);
-    private static final OutputTopic<NodeEvent> EVENTS = new OutputTopic<>(Topics.NODE_EVENTS);
+    private static final OutputTopic<DiskEvent> EVENTS = new OutputTopic<>(Topics.DISK_EVENTS);
     private static final OutputTopic<ClusterMap> MAPS = new OutputTopic<>(Topics.CLUSTER_MAP);
     private static final OutputTopic<StreamEvent> STREAM_EVENTS =
             new OutputTopic<>(Topics.STREAM_EVENTS);
 
     /**
-     * An unchanged NodesDown is republished at this interval, so that a chunk partition that missed
+     * An unchanged DisksDown is republished at this interval, so that a chunk partition that missed
      * it eventually recovers.
      */
-    private static final long NODES_DOWN_REPUBLISH_MS = 600_000;
+    private static final long DISKS_DOWN_REPUBLISH_MS = 600_000;
 
     private final FoldContext context;
     private final Rows rows;
     private final OpenPartition<Void> open;
     private final MembershipDecider membership;
     private int previousDeferredFailures;
-    private @Nullable NodesDown lastNodesDown;
+    private @Nullable DisksDown lastDisksDown;
 
     public MembershipAggregate(FoldContext context, FoldLimits limits) {
         this.context = context;
@@ -127,7 +127,7 @@ public final class MembershipAggregate implements Aggregate<Void> {
                         () -> {}, () -> List.of(response(command, known.rejection(), nowMs)));
             }
         }
-        Decision<NodeEvent, String> decision = membership.onAdminCommand(command, nowMs);
+        Decision<DiskEvent, String> decision = membership.onAdminCommand(command, nowMs);
         AdminOutcomesRow after =
                 before.with(new AdminCommandOutcome(command.commandId(), decision.reply()));
         return new Change<>(
@@ -145,47 +145,47 @@ public final class MembershipAggregate implements Aggregate<Void> {
     private static Output response(AdminCommand command, String rejection, long nowMs) {
         LOG.info("{}: {}", command, rejection.isEmpty() ? "accepted" : rejection);
         return EVENTS.record(
-                key(command.node().value()),
-                new AdminCommandDecided(command.node(), command.commandId(), rejection, nowMs),
+                key(command.disk().value()),
+                new AdminCommandDecided(command.disk(), command.commandId(), rejection, nowMs),
                 nowMs,
                 EventIds.of("admin-command/" + command.commandId().value()));
     }
 
     private void tick(long nowMs) {
         context.apply(change(membership.tick(nowMs), nowMs));
-        context.apply(new Change<>(() -> {}, () -> nodesDown(nowMs)));
+        context.apply(new Change<>(() -> {}, () -> disksDown(nowMs)));
         int deferredFailures = membership.deferredFailureCount();
         if (deferredFailures > 0 && deferredFailures != previousDeferredFailures) {
             LOG.warn(
                     "{} of {} disks stopped sending heartbeats at the same time; not marking them"
                             + " failed, because a network problem is more likely",
                     deferredFailures,
-                    membership.map().nodes().size());
+                    membership.map().disks().size());
         }
         previousDeferredFailures = deferredFailures;
     }
 
-    private Change<Void> change(List<NodeEvent> events, long nowMs) {
+    private Change<Void> change(List<DiskEvent> events, long nowMs) {
         return new Change<>(() -> storeMap(events), () -> outputs(events, nowMs));
     }
 
-    private void storeMap(List<NodeEvent> events) {
+    private void storeMap(List<DiskEvent> events) {
         if (!events.isEmpty()) {
             rows.put(MAP, StoreKeys.clusterMap(), membership.map());
         }
     }
 
     /**
-     * Returns node events and the resulting cluster map. An event's id is the epoch it produced.
+     * Returns disk events and the resulting cluster map. An event's id is the epoch it produced.
      */
-    private List<Output> outputs(List<NodeEvent> events, long nowMs) {
+    private List<Output> outputs(List<DiskEvent> events, long nowMs) {
         ClusterMap map = membership.map();
         List<Output> outputs = new ArrayList<>();
         long epoch = map.epoch() - events.size();
-        for (NodeEvent event : events) {
+        for (DiskEvent event : events) {
             epoch++;
             LOG.info("epoch {}: {}", epoch, event);
-            outputs.add(EVENTS.record(key(event.node().value()), event, nowMs, eventId(epoch)));
+            outputs.add(EVENTS.record(key(event.disk().value()), event, nowMs, eventId(epoch)));
         }
         if (!events.isEmpty()) {
             outputs.add(MAPS.record(key("map"), map, nowMs, eventId(epoch)));
@@ -193,33 +193,33 @@ public final class MembershipAggregate implements Aggregate<Void> {
         return outputs;
     }
 
-    /** Returns the broadcast of the down and draining nodes, if one is due. */
-    private List<Output> nodesDown(long nowMs) {
+    /** Returns the broadcast of the down and draining disks, if one is due. */
+    private List<Output> disksDown(long nowMs) {
         ClusterMap map = membership.map();
-        NodesDown current =
-                new NodesDown(
+        DisksDown current =
+                new DisksDown(
                         map.epoch(),
-                        ids(map, node -> !node.health().shardsAvailable()),
+                        ids(map, disk -> !disk.health().shardsAvailable()),
                         nowMs,
-                        ids(map, NodeInfo::isDraining));
-        NodesDown previous = lastNodesDown;
+                        ids(map, DiskInfo::isDraining));
+        DisksDown previous = lastDisksDown;
         boolean unchanged =
                 previous != null
-                        && current.nodes().equals(previous.nodes())
+                        && current.disks().equals(previous.disks())
                         && current.draining().equals(previous.draining())
-                        && nowMs - previous.atMs() < NODES_DOWN_REPUBLISH_MS;
+                        && nowMs - previous.atMs() < DISKS_DOWN_REPUBLISH_MS;
         if (map.epoch() == 0 || unchanged) {
             return List.of();
         }
-        lastNodesDown = current;
-        SinkKey key = new SinkKey(SinkKey.ALL, RecordKeys.ofText("nodes-down"));
+        lastDisksDown = current;
+        SinkKey key = new SinkKey(SinkKey.ALL, RecordKeys.ofText("disks-down"));
         return List.of(
                 STREAM_EVENTS.record(
-                        key, current, nowMs, EventIds.of("nodes-down/" + map.epoch())));
+                        key, current, nowMs, EventIds.of("disks-down/" + map.epoch())));
     }
 
-    private static List<NodeId> ids(ClusterMap map, Predicate<NodeInfo> filter) {
-        return map.nodes().stream().filter(filter).map(NodeInfo::id).toList();
+    private static List<DiskId> ids(ClusterMap map, Predicate<DiskInfo> filter) {
+        return map.disks().stream().filter(filter).map(DiskInfo::id).toList();
     }
 
     private static SinkKey key(String text) {

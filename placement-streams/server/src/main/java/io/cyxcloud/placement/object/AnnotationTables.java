@@ -4,9 +4,9 @@ import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.object.Annotation;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectCommand.DeleteAnnotation;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.PutAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
@@ -20,8 +20,8 @@ import io.cyxcloud.placement.api.row.AnnotationRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.object.core.Annotations;
-import io.cyxcloud.placement.object.core.ErasureDecider;
 import io.cyxcloud.placement.object.core.ObjectState;
+import io.cyxcloud.placement.object.core.PurgeDecider;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.ByteBuffer;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores the annotations of one partition in {@link Rows}, apart from their versions. A removed
  * annotation stays for the history window, so that a restore can bring it back. Its text gets a
- * removed row like a version, by which it is relocated and erased.
+ * removed row like a version, by which it is relocated and purged.
  */
 final class AnnotationTables {
     static final AvroCodec<AnnotationRow> ANNOTATION = AvroCodec.strict(AnnotationRow.class);
@@ -64,23 +64,23 @@ final class AnnotationTables {
             case UpdateEncryption update -> ofVersions(update, List.of(update.expectedVersion()));
             case RelocateData relocate -> addressed(relocate, relocate.version());
             case RewrapKeys rewrap -> addressed(rewrap, rewrap.version());
-            case EraseObject erase -> {
-                VersionName name = erase.version();
+            case PurgeObject purge -> {
+                VersionName name = purge.version();
                 Stream<VersionRow> named =
                         name == null
                                 ? state.versions().stream()
                                 : Stream.ofNullable(state.find(name));
-                yield ofVersions(erase, named.map(VersionRow::id).toList());
+                yield ofVersions(purge, named.map(VersionRow::id).toList());
             }
             default -> Annotations.NONE;
         };
     }
 
-    /** Loads all annotations of some versions, but stops above the limit of an erasure. */
+    /** Loads all annotations of some versions, but stops above the limit of a purge. */
     Annotations ofVersions(ForKey command, Collection<VersionId> versions) {
         List<AnnotationRow> found = new ArrayList<>();
         for (VersionId version : versions) {
-            if (found.size() <= ErasureDecider.ROWS_MAX) {
+            if (found.size() <= PurgeDecider.ROWS_MAX) {
                 found.addAll(all(command.bucket(), command.key(), version));
             }
         }
@@ -186,7 +186,7 @@ final class AnnotationTables {
         }
         Map<VersionId, StoredSize> changes = new LinkedHashMap<>();
         for (AnnotationRow row : before.annotations().missingFrom(after.annotations())) {
-            remove(command, row, after.history().erased().contains(row.id()), at);
+            remove(command, row, after.history().purged().contains(row.id()), at);
             changes.merge(row.version(), StoredSize.NONE.minus(size(row)), StoredSize::plus);
         }
         Map<VersionId, AnnotationRow> known = new HashMap<>();
@@ -236,8 +236,8 @@ final class AnnotationTables {
                         row.version(), row.annotation().withoutInlineBytes(), row.encryption()));
     }
 
-    private void remove(ForKey command, AnnotationRow row, boolean isErased, CommandTimestamp at) {
-        if (!isErased) {
+    private void remove(ForKey command, AnnotationRow row, boolean isPurged, CommandTimestamp at) {
+        if (!isPurged) {
             long sinceMs = sinceMs(Objects.requireNonNull(rows.findBytes(nameKey(command, row))));
             history.retain(
                     ObjectKeys.pastAnnotation(
@@ -247,7 +247,7 @@ final class AnnotationTables {
         }
         rows.drop(nameKey(command, row));
         rows.drop(ObjectKeys.annotation(command.bucket(), command.key(), row.id()));
-        bodies.remove(command.bucket(), command.key(), row.text(), isErased, at);
+        bodies.remove(command.bucket(), command.key(), row.text(), isPurged, at);
     }
 
     private void addToTotal(ForKey command, VersionId version, StoredSize change) {

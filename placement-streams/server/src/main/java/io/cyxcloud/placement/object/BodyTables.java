@@ -122,7 +122,7 @@ final class BodyTables {
             }
             ObjectRow successor = successors.get(row.sequence());
             if (successor == null || !successor.id().equals(row.id())) {
-                remove(bucket, key, row, after.history().erased().contains(row.id()), at);
+                remove(bucket, key, row, after.history().purged().contains(row.id()), at);
             } else if (!changesOnlyKeys(command)
                     && !successor.version().body().equals(row.version().body())) {
                 leave(bucket, key, row, successor.version().body(), at);
@@ -144,7 +144,7 @@ final class BodyTables {
     }
 
     /** Gives up the location of a version that no longer exists. */
-    void remove(BucketId bucket, String key, ObjectRow row, boolean isErased, CommandTimestamp at) {
+    void remove(BucketId bucket, String key, ObjectRow row, boolean isPurged, CommandTimestamp at) {
         ObjectRow kept = row;
         if (row.version().body() instanceof Inline inline) {
             Bytes inlineKey = ObjectKeys.inline(bucket, key, row);
@@ -155,7 +155,7 @@ final class BodyTables {
             kept = row.withBody(inline.withCiphertext(ciphertext));
             rows.drop(inlineKey);
         }
-        if (!isErased) {
+        if (!isPurged) {
             history.retain(
                     ObjectKeys.removed(bucket, key, row.id()),
                     REMOVED.encode(new RemovedRow(kept, at.logMs())),
@@ -175,7 +175,7 @@ final class BodyTables {
         }
     }
 
-    /** Records the old pack for as long as it may exist, for erasures and for restores. */
+    /** Records the old pack for as long as it may exist, for purges and for restores. */
     private void retainFormerEntry(
             BucketId bucket, String key, ObjectRow row, CommandTimestamp at) {
         if (row.version().body() instanceof Packed entry) {

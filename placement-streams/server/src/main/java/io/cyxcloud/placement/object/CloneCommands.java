@@ -5,8 +5,8 @@ import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ChangeClone;
 import io.cyxcloud.events.object.ObjectCommand.CreateClone;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.CloneChanged;
 import io.cyxcloud.events.value.BucketId;
@@ -61,9 +61,9 @@ record CloneCommands(Rows rows, ObjectTables tables) {
                     when !CopyOnWrite.isMaintenance(write)
                             && CloneDecider.isPaused(clones.of(write.bucket()), clock.timeMs()) ->
                     rejected(Rejection.WRITES_PAUSED, "a snapshot or fork is being created");
-            case EraseObject erase when hasRelatives(erase.bucket()) -> {
-                var own = ObjectDecider.decide(state, erase, clock.expiryMs());
-                yield new CloneErasure(tables, erase, state, own.events())
+            case PurgeObject purge when hasRelatives(purge.bucket()) -> {
+                var own = ObjectDecider.decide(state, purge, clock.expiryMs());
+                yield new ClonePurge(tables, purge, state, own.events())
                         .amend(own, clock.expiryMs());
             }
             default -> ObjectDecider.decide(state, command, clock.expiryMs());
@@ -93,8 +93,8 @@ record CloneCommands(Rows rows, ObjectTables tables) {
                     Optional.ofNullable(clones.of(change.bucket()).find(change.id()))
                             .ifPresent(clone ->
                                     new CloneSweep(rows, tables).step(clone, sharing(effects)));
-            case EraseObject erase when first != null && hasRelatives(erase.bucket()) ->
-                    new CloneErasure(tables, erase, before, events).apply(sharing(effects));
+            case PurgeObject purge when first != null && hasRelatives(purge.bucket()) ->
+                    new ClonePurge(tables, purge, before, events).apply(sharing(effects));
             default -> {}
         }
     }

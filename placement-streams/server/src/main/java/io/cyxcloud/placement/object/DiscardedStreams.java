@@ -2,8 +2,8 @@ package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.BucketId;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Remembers the released streams that no history row keeps track of: replaced, omitted and aborted
  * parts, deleted noncurrent versions, and the old streams of a relocation. Their shards exist for
- * the history window, and can be salvaged, so an erasure of the key must find them.
+ * the history window, and can be salvaged, so a purge of the key must find them.
  */
 final class DiscardedStreams {
     private DiscardedStreams() {}
@@ -44,7 +44,7 @@ final class DiscardedStreams {
             @Nullable ObjectRow current,
             List<StreamEvent> events,
             CommandTimestamp at) {
-        if (events.isEmpty() || command instanceof EraseObject) {
+        if (events.isEmpty() || command instanceof PurgeObject) {
             return;
         }
         boolean isInHistory =

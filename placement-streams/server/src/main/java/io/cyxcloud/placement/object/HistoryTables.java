@@ -142,35 +142,35 @@ public final class HistoryTables {
     }
 
     /**
-     * Erases versions of a key. The erasure time is written first and kept, so that a reader that
+     * Purges versions of a key. The purge time is written first and kept, so that a reader that
      * finds no row can report why. The rows' expiry index entries remain until their regular expiry
      * time.
      */
-    void erase(BucketId bucket, String key, Set<VersionId> versions, long atMs) {
+    void purgeVersions(BucketId bucket, String key, Set<VersionId> versions, long atMs) {
         rows.putBytes(
-                ObjectKeys.erased(bucket, key),
+                ObjectKeys.purged(bucket, key),
                 ByteBuffer.allocate(Long.BYTES).putLong(atMs).array());
         Bytes from = ObjectKeys.historyOfKey(bucket, key);
-        List<Bytes> erasedKeys = new ArrayList<>();
+        List<Bytes> purgedKeys = new ArrayList<>();
         rows.scan(
                 from,
                 StoreKeys.after(from),
                 (at, row) -> {
                     if (versions.contains(VersionTables.OBJECT.decode(row).id())) {
-                        erasedKeys.add(at);
+                        purgedKeys.add(at);
                     }
                     return true;
                 });
-        // Any erasure covers all removed annotations of the key.
+        // Any purge covers all removed annotations of the key.
         Bytes annotations = ObjectKeys.ofKey('h', bucket, key);
-        rows.scan(annotations, StoreKeys.after(annotations), (at, _) -> erasedKeys.add(at));
-        erasedKeys.forEach(rows::drop);
+        rows.scan(annotations, StoreKeys.after(annotations), (at, _) -> purgedKeys.add(at));
+        purgedKeys.forEach(rows::drop);
         versions.forEach(version -> rows.drop(ObjectKeys.removed(bucket, key, version)));
     }
 
-    /** Returns the log time of the key's latest erasure in Unix ms, or 0 if there was none. */
-    long erasedMs(BucketId bucket, String key) {
-        byte[] atMs = rows.findBytes(ObjectKeys.erased(bucket, key));
+    /** Returns the log time of the key's latest purge in Unix ms, or 0 if there was none. */
+    long purgedMs(BucketId bucket, String key) {
+        byte[] atMs = rows.findBytes(ObjectKeys.purged(bucket, key));
         return atMs == null ? 0 : ByteBuffer.wrap(atMs).getLong();
     }
 

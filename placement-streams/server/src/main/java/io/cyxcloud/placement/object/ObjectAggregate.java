@@ -14,7 +14,7 @@ import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectEvent;
-import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
+import io.cyxcloud.events.object.ObjectEvent.ObjectPurged;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
@@ -72,7 +72,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private final RecordDecoder<ObjectCommand> commands;
     private final ObjectTables tables;
     private final HistoryTables history;
-    private final ErasureTables erasures;
+    private final PurgeTables purges;
     private final ClockTable clocks;
     private final CloneCommands clones;
     private final Restores restores;
@@ -88,7 +88,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         this.commands = RecordDecoder.strict(Topics.OBJECT_COMMANDS, limits::objectPartitionCount);
         this.tables = new ObjectTables(context.rows());
         this.history = tables.versions().history();
-        this.erasures = new ErasureTables(context.rows());
+        this.purges = new PurgeTables(context.rows());
         this.clones = new CloneCommands(context.rows(), tables);
         this.restores = new Restores(tables.versions(), tables.clones());
         this.clocks = new ClockTable(context.rows(), view.open());
@@ -187,7 +187,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         CommandEffects effects = decided.effects();
         long historyMs = decided.clock().historyMs();
         clones.apply(command, decided.before(), decided.events(), effects);
-        storeForErasures(decided, effects.at());
+        storeForPurges(decided, effects.at());
         references.add(effects.streamEvents());
         // Write the time before the rows that depend on it. Readers use the opposite order.
         clocks.store(decided.clock());
@@ -204,14 +204,14 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
                         : HistoryTables.EXPIRED_PER_COMMAND_MAX);
     }
 
-    private void storeForErasures(Decided decided, CommandTimestamp at) {
+    private void storeForPurges(Decided decided, CommandTimestamp at) {
         for (ObjectEvent event : decided.events()) {
-            if (event instanceof ObjectErased erased && !erased.bucket().equals(SystemBucket.ID)) {
-                erasures.add(erased, at);
+            if (event instanceof ObjectPurged purged && !purged.bucket().equals(SystemBucket.ID)) {
+                purges.add(purged, at);
             }
         }
         if (decided.command() instanceof AdvancePurge purge) {
-            erasures.complete(purge.purgedOffset());
+            purges.complete(purge.purgedOffset());
         }
     }
 

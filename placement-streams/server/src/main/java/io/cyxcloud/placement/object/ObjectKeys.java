@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * 'B'  bucket(16)                                 source of a snapshot or fork
  * 'C'  bucket(16)                                 snapshots and forks of the bucket
  * 'D'  bucket(16)                                 position of the sweep of a snapshot or fork
- * 'E'  offset(8)                                  erasure that no purge has completed yet
+ * 'E'  offset(8)                                  purge that no purge pass has completed yet
  * 'F'                                             history time of the latest fence for copies
  * 'K'                                             log time's distance from the brokers' clock
  * 'L'  bucket(16)                                 lifecycle configuration
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * 'S'  bucket(16)                                 stored size of the bucket
  * 'U'  bucket(16) escaped-key version(16)         sequence of a version that an upload created
  * 'W'  bucket(16) escaped-key                     write counter of a key that has uploads
- * 'X'  bucket(16) escaped-key                     time of the key's latest erasure
+ * 'X'  bucket(16) escaped-key                     time of the key's latest purge
  * 'Y'                                             history trim cutoff, Unix ms
  * 'a'  bucket(16) escaped-key annotation(16)      annotation
  * 'b'  bucket(16) escaped-key version(16)         id of the annotation with a name, and the
@@ -207,7 +207,7 @@ final class ObjectKeys {
         return annotationNamePrefix(bucket, key, version).key();
     }
 
-    /** The name is hashed, because tombstones and file boundaries keep the keys of erased rows. */
+    /** The name is hashed, because tombstones and file boundaries keep the keys of purged rows. */
     static Bytes annotationName(BucketId bucket, String key, VersionId version, String name) {
         byte[] hash =
                 MessageDigests.sha256()
@@ -332,16 +332,16 @@ final class ObjectKeys {
         return new OwnerId(new UUID(key.getLong(), key.getLong()));
     }
 
-    static Bytes pendingErasure(long offset) {
+    static Bytes pendingPurge(long offset) {
         return new KeyBuilder('E').number(offset).key();
     }
 
-    /** Extracts the object key from the key of an erasure time. */
-    static String erasedKey(Bytes row) {
+    /** Extracts the object key from the key of a purge time. */
+    static String purgedKey(Bytes row) {
         return escapedKey(row, 0);
     }
 
-    static Bytes erased(BucketId bucket, String key) {
+    static Bytes purged(BucketId bucket, String key) {
         return new KeyBuilder('X').uuid(bucket.value()).escaped(key).key();
     }
 

@@ -106,7 +106,7 @@ public final class ObjectTables {
     }
 
     /**
-     * Adds the annotations of the versions that the events remove. Only an erasure needs them
+     * Adds the annotations of the versions that the events remove. Only a purge needs them
      * earlier, for its decision.
      */
     ObjectState withRemovedAnnotations(

@@ -18,15 +18,15 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindAnnotations;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindCloneSpace;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDueTransitions;
-import io.cyxcloud.placement.api.query.MetadataQuery.FindErasures;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindInlineVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindKeyUses;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindPurges;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataResponse.AnnotationsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.CloneSpaceResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ClonesResponse;
-import io.cyxcloud.placement.api.query.MetadataResponse.ErasuresResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.KeyUsesResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
 import io.cyxcloud.placement.api.query.MetadataTable;
@@ -229,20 +229,20 @@ public final class ObjectView implements PartitionView {
         });
     }
 
-    /** Returns the erasures that no purge has completed yet. */
-    public ErasuresResponse erasures(FindErasures find) {
+    /** Returns the purges that no purge pass has completed yet. */
+    public PurgesResponse purges(FindPurges find) {
         long logMs = history().logMs();
         boolean hasExpired =
                 find.checkHistory()
                         && open.read(() ->
                                 tables.versions().history().hasExpired(rows.timeMs() - horizonMs));
         return open.readAtomically(
-                () -> new ErasureTables(rows).pending(find.countMax(), logMs, hasExpired));
+                () -> new PurgeTables(rows).pending(find.countMax(), logMs, hasExpired));
     }
 
-    /** Returns the log time of the key's latest erasure in Unix ms, or 0 if there was none. */
-    public long erasedMs(BucketId bucket, String key) {
-        return open.read(() -> tables.versions().history().erasedMs(bucket, key));
+    /** Returns the log time of the key's latest purge in Unix ms, or 0 if there was none. */
+    public long purgedMs(BucketId bucket, String key) {
+        return open.read(() -> tables.versions().history().purgedMs(bucket, key));
     }
 
     /**
@@ -320,13 +320,13 @@ public final class ObjectView implements PartitionView {
     }
 
     /**
-     * Returns the log time of an erasure of the key after a snapshot was taken, in Unix ms, or 0.
+     * Returns the log time of a purge of the key after a snapshot was taken, in Unix ms, or 0.
      */
-    public long erasedSinceSnapshotMs(BucketId snapshot, String key) {
+    public long purgedSinceSnapshotMs(BucketId snapshot, String key) {
         CloneBaseRow base =
                 snapshot.isSnapshot() ? open.read(() -> tables.clones().base(snapshot)) : null;
-        long erasedMs = base == null ? 0 : erasedMs(base.source(), key);
-        return base != null && erasedMs >= base.sinceMs() ? erasedMs : 0;
+        long purgedMs = base == null ? 0 : purgedMs(base.source(), key);
+        return base != null && purgedMs >= base.sinceMs() ? purgedMs : 0;
     }
 
     /** Returns the {@link #latestTags} of a snapshot's object; none for any other bucket. */

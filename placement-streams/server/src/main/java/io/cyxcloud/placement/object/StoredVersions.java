@@ -23,12 +23,12 @@ public final class StoredVersions {
     }
 
     /**
-     * The latest erasure of a key.
+     * The latest purge of a key.
      *
-     * @param atMs log time of the erasure, Unix ms
+     * @param atMs log time of the purge, Unix ms
      * @param remaining the bodies of the key's existing versions
      */
-    public record ErasedKey(BucketId bucket, String key, long atMs, List<ObjectBody> remaining) {}
+    public record PurgedKey(BucketId bucket, String key, long atMs, List<ObjectBody> remaining) {}
 
     private final Rows rows;
     private final VersionTables versions;
@@ -131,18 +131,18 @@ public final class StoredVersions {
         return row.version().body() instanceof ObjectBody.Streamed body && body.isCopy();
     }
 
-    /** Returns the keys that have been erased. */
-    public List<ErasedKey> erasedKeys() {
-        List<ErasedKey> erased = new ArrayList<>();
+    /** Returns the keys that have been purged. */
+    public List<PurgedKey> purgedKeys() {
+        List<PurgedKey> purged = new ArrayList<>();
         scan(
                 StoreKeys.table('X'),
                 (at, _) -> {
                     BucketId bucket = ObjectKeys.bucketOf(at);
-                    String key = ObjectKeys.erasedKey(at);
-                    long atMs = versions.history().erasedMs(bucket, key);
-                    erased.add(new ErasedKey(bucket, key, atMs, bodies(bucket, key)));
+                    String key = ObjectKeys.purgedKey(at);
+                    long atMs = versions.history().purgedMs(bucket, key);
+                    purged.add(new PurgedKey(bucket, key, atMs, bodies(bucket, key)));
                 });
-        return erased;
+        return purged;
     }
 
     private List<ObjectBody> bodies(BucketId bucket, String key) {

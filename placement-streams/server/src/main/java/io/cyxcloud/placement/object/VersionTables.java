@@ -9,10 +9,10 @@ import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.RecordReplication;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectVersion;
@@ -26,9 +26,9 @@ import io.cyxcloud.placement.api.query.StoredVersion;
 import io.cyxcloud.placement.api.row.MarkerRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.VersionRow;
-import io.cyxcloud.placement.object.core.ErasureDecider;
 import io.cyxcloud.placement.object.core.KeyHistory;
 import io.cyxcloud.placement.object.core.ObjectState;
+import io.cyxcloud.placement.object.core.PurgeDecider;
 import io.cyxcloud.placement.object.core.ReplicationDecider;
 import io.cyxcloud.placement.row.RemovedRow;
 import io.cyxcloud.placement.store.Rows;
@@ -102,8 +102,8 @@ public final class VersionTables {
     SortedMap<Long, VersionRow> noncurrentFor(ForKey command, @Nullable ObjectRow current) {
         BucketId bucket = command.bucket();
         String key = command.key();
-        if (command instanceof EraseObject) {
-            return ObjectState.newestFirst(newest(bucket, key, ErasureDecider.ROWS_MAX + 1));
+        if (command instanceof PurgeObject) {
+            return ObjectState.newestFirst(newest(bucket, key, PurgeDecider.ROWS_MAX + 1));
         }
         VersionName named = command instanceof ForVersion forVersion ? forVersion.version() : null;
         List<VersionRow> found = new ArrayList<>();
@@ -135,15 +135,15 @@ public final class VersionTables {
     KeyHistory historyFor(ForKey command) {
         BucketId bucket = command.bucket();
         String key = command.key();
-        if (command instanceof EraseObject) {
-            int rowsMax = ErasureDecider.ROWS_MAX + 1;
+        if (command instanceof PurgeObject) {
+            int rowsMax = PurgeDecider.ROWS_MAX + 1;
             return new KeyHistory(
                     history.rows(bucket, key, rowsMax),
                     Set.of(),
                     0,
                     bodies.removed(bucket, key, rowsMax),
                     bodies.formerPacks(bucket, key, rowsMax),
-                    DiscardedStreams.load(rows, bucket, key, ErasureDecider.DISCARDED_MAX + 1));
+                    DiscardedStreams.load(rows, bucket, key, PurgeDecider.DISCARDED_MAX + 1));
         }
         if (command instanceof RelocateData relocate) {
             RemovedRow removed = bodies.removed(bucket, key, relocate.version().id());
@@ -153,7 +153,7 @@ public final class VersionTables {
                             List.of(), Set.of(), 0, List.of(removed), List.of(), List.of());
         }
         return command instanceof CommitObject commit && commit.restoredFromMs() > 0
-                ? new KeyHistory(List.of(), Set.of(), history.erasedMs(bucket, key))
+                ? new KeyHistory(List.of(), Set.of(), history.purgedMs(bucket, key))
                 : KeyHistory.UNKNOWN;
     }
 
@@ -334,9 +334,9 @@ public final class VersionTables {
     void store(ForKey command, ObjectState before, ObjectState after, CommandTimestamp at) {
         BucketId bucket = command.bucket();
         String key = command.key();
-        Set<VersionId> erased = after.history().erased();
-        if (!erased.isEmpty()) {
-            history.erase(bucket, key, erased, after.history().erasedMs());
+        Set<VersionId> purged = after.history().purged();
+        if (!purged.isEmpty()) {
+            history.purgeVersions(bucket, key, purged, after.history().purgedMs());
         }
         if (!Objects.equals(before.row(), after.row())) {
             Bytes current = ObjectKeys.object(bucket, key);
@@ -346,7 +346,7 @@ public final class VersionTables {
                     command instanceof RelocateData
                             || command instanceof RecordReplication
                             || BodyTables.changesOnlyKeys(command);
-            if (before.row() != null && !isInvisible && !erased.contains(before.row().id())) {
+            if (before.row() != null && !isInvisible && !purged.contains(before.row().id())) {
                 history.archive(bucket, key, before.row(), at);
             }
             if (after.row() == null) {

@@ -60,7 +60,7 @@ final class ObjectResponses {
                             null,
                             versioned,
                             null,
-                            view.erasedSinceSnapshotMs(find.bucket(), find.key()),
+                            view.purgedSinceSnapshotMs(find.bucket(), find.key()),
                             List.of(),
                             null);
         };
@@ -70,7 +70,7 @@ final class ObjectResponses {
         DeletionId fence = view.fencedBy(find.bucket());
         boolean versioned = view.rules(find.bucket()).isVersioned();
         ObjectRow row = view.objectAsOf(find.bucket(), find.key(), find.timeMs());
-        long erasedMs = row == null ? view.erasedMs(find.bucket(), find.key()) : 0;
+        long purgedMs = row == null ? view.purgedMs(find.bucket(), find.key()) : 0;
         return checkHistoryWindow(
                 view,
                 find.timeMs(),
@@ -80,7 +80,7 @@ final class ObjectResponses {
                         null,
                         versioned,
                         null,
-                        find.timeMs() < erasedMs ? erasedMs : 0,
+                        find.timeMs() < purgedMs ? purgedMs : 0,
                         row == null
                                 ? List.of()
                                 : view.latestTags(find.bucket(), find.key(), row, find.timeMs()),

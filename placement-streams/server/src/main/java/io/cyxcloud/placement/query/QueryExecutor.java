@@ -120,12 +120,12 @@ final class QueryExecutor {
         threads.shutdown();
     }
 
-    /** A node cannot read the object and identity topics, so it must not read their rows either. */
+    /** A disk cannot read the object and identity topics, so it must not read their rows either. */
     private static boolean isPermitted(QueryPeer peer, MetadataQuery query) {
         return !peer.role().equals("disk")
                 || query instanceof FindOwners
                 || (query instanceof FindHeldShards held
-                        && held.node().value().equals(peer.name()));
+                        && held.disk().value().equals(peer.name()));
     }
 
     /** Acquires a permit and returns its semaphore, or null if none is available. */

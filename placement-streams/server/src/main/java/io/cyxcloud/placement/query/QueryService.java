@@ -19,7 +19,6 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindCodedStreams;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDigest;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDueTransitions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindEntities;
-import io.cyxcloud.placement.api.query.MetadataQuery.FindErasures;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindGenerations;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindHeldShards;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindHistory;
@@ -37,9 +36,10 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindPackMembers;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPackedVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPacks;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindParts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindPurges;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindSetting;
-import io.cyxcloud.placement.api.query.MetadataQuery.FindSharedErasures;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindSharedPurges;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindStoredSize;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUsers;
@@ -188,9 +188,9 @@ public final class QueryService implements MetadataRoute {
                         FindUsers _,
                         FindEntities _,
                         FindObjectAsOf _,
-                        FindErasures _,
+                        FindPurges _,
                         FindRemnants _,
-                        FindSharedErasures _,
+                        FindSharedPurges _,
                         FindHistory _,
                         FindLastChange _,
                         FindStoredSize _,
@@ -249,7 +249,7 @@ public final class QueryService implements MetadataRoute {
                 case FindChunks find -> chunks(find, wait);
                 case FindHeldShards find -> heldShards(find, wait);
                 case FindRemnants find -> remnants(find, wait);
-                case FindSharedErasures find -> served.chunk(find.partition()).sharedErasures(find);
+                case FindSharedPurges find -> served.chunk(find.partition()).sharedPurges(find);
                 case FindCodedStreams find -> served.chunk(find.partition()).codedStreams(find);
                 case FindGenerations find -> generations(find, wait);
                 case RelocationQuery ofPacker -> executeRelocationQuery(ofPacker, wait);
@@ -366,7 +366,7 @@ public final class QueryService implements MetadataRoute {
                     awaitLogTimePast(find.timeMs(), view, wait)
                             ? ObjectResponses.asOf(view, find)
                             : logTimeNotReached(find.timeMs());
-            case FindErasures find -> view.erasures(find);
+            case FindPurges find -> view.purges(find);
             case FindHistory _ -> ObjectResponses.history(view);
             case FindLastChange find ->
                     new LastChangeResponse(view.changedMs(find.bucket(), find.key()));
@@ -449,14 +449,14 @@ public final class QueryService implements MetadataRoute {
     }
 
     /**
-     * Returns a node's shards, including those from shard events appended before the query arrived.
+     * Returns a disk's shards, including those from shard events appended before the query arrived.
      */
     private MetadataResponse heldShards(FindHeldShards find, WaitPolicy wait)
             throws InterruptedException, ExecutionException, TimeoutException {
         ChunkView view = served.chunk(find.partition());
         barrier.awaitCaughtUp(view.open(), Topics.PLACEMENTS, wait);
         barrier.awaitCaughtUp(view.shardEvents(), Topics.SHARD_EVENTS, wait);
-        return view.heldShards(find.node(), find.from(), find.chunksMax());
+        return view.heldShards(find.disk(), find.from(), find.chunksMax());
     }
 
     private MetadataResponse generations(FindGenerations find, WaitPolicy wait)
@@ -487,7 +487,7 @@ public final class QueryService implements MetadataRoute {
             throws InterruptedException, ExecutionException, TimeoutException {
         ChunkView view = served.chunk(find.partition());
         barrier.awaitCaughtUp(view.shardEvents(), Topics.SHARD_EVENTS, wait);
-        var counted = view.counts(find.nodes()).take(wait.deadlineNs());
+        var counted = view.counts(find.disks()).take(wait.deadlineNs());
         return new ChunkCountsResponse(counted.counts(), counted.ageMs());
     }
 

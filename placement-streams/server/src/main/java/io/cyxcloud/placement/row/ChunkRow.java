@@ -2,7 +2,7 @@ package io.cyxcloud.placement.row;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ShardHolder;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.placement.api.row.ShardMove;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param shape parameters from the placement; null until it is folded, since shard events may
  *     arrive first
- * @param holders shard holders, sorted by index and then by node; for a released chunk, those that
+ * @param holders shard holders, sorted by index and then by disk; for a released chunk, those that
  *     have not yet confirmed deletion
  * @param storedMax highest number of shards stored at one time
  * @param released whether the shards are being deleted; irreversible
@@ -51,9 +51,9 @@ public record ChunkRow(
         this(shape, holders, storedMax, released, emittedHealth, overdue, null);
     }
 
-    /** Returns the nodes that store a shard, stored one earlier or were assigned one. */
-    public List<NodeId> nodes() {
-        return holders.stream().map(ShardHolder::node).distinct().toList();
+    /** Returns the disks that store a shard, stored one earlier or were assigned one. */
+    public List<DiskId> disks() {
+        return holders.stream().map(ShardHolder::disk).distinct().toList();
     }
 
     public ChunkRow withEmittedHealth(@Nullable ChunkHealth health) {

@@ -14,7 +14,7 @@ import io.cyxcloud.events.value.Bytes;
  * @param claimedBytes plaintext size of all entries that were ever referenced
  * @param sinceMs time of the first reference
  * @param garbageMs since when over a third of the claimed bytes are not live
- * @param erasedMs time of the latest erasure of a current or former member
+ * @param purgedMs time of the latest purge of a current or former member
  * @param relocatedMs time of the latest relocation out of the pack
  * @param relocatedLateMs time of the latest such relocation that was not early
  * @param staleMs earliest time at which a member was removed or left the pack
@@ -27,7 +27,7 @@ public record PackRow(
         long claimedBytes,
         long sinceMs,
         long garbageMs,
-        long erasedMs,
+        long purgedMs,
         long relocatedMs,
         long relocatedLateMs,
         long staleMs) {
@@ -45,7 +45,7 @@ public record PackRow(
                 claimedBytes,
                 sinceMs,
                 newGarbageMs,
-                erasedMs,
+                purgedMs,
                 newRelocatedMs,
                 newRelocatedLateMs,
                 staleMs);

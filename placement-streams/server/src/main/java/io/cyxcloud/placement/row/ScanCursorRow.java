@@ -4,7 +4,7 @@ import io.cyxcloud.events.value.StreamId;
 import java.util.UUID;
 
 /**
- * The position at which a scan over a node's shards resumes.
+ * The position at which a scan over a disk's shards resumes.
  *
  * @param stream current stream; streams are scanned in unsigned order of id
  * @param chunk index of the next chunk in the stream, or {@link #END_OF_STREAM}

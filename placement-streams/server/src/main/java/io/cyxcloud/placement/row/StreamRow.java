@@ -1,6 +1,6 @@
 package io.cyxcloud.placement.row;
 
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.OwnerId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param placed whether the lease end comes from a placement, as opposed to an estimate from an
  *     acknowledgement
  * @param checkMs when to check that the stream was committed and its chunks are durable, Unix ms
- * @param releasedMs when one of them last released the stream, or 0 after their erasure; for a pack
+ * @param releasedMs when one of them last released the stream, or 0 after their purge; for a pack
  *     without owners, the latest removal of a member that the history still needs
  * @param nextChunk index at which the scan of a released stream's chunks resumes
  * @param dueMs time of the next evaluation, as stored in the due-time index, Unix ms
- * @param nodes all nodes in the stream's chunk rows, sorted, as stored in the node-to-stream index
+ * @param disks all disks in the stream's chunk rows, sorted, as stored in the disk-to-stream index
  * @param deleteRoundCount consecutive rounds of delete commands sent for the remaining shards
  * @param pack totals of the members if the stream is a referenced pack; otherwise null
  * @param reencoded null unless the stream was ever claimed for re-encoding
@@ -39,7 +39,7 @@ public record StreamRow(
         StreamPhase phase,
         int nextChunk,
         long dueMs,
-        List<NodeId> nodes,
+        List<DiskId> disks,
         int deleteRoundCount,
         @Nullable PackRow pack,
         @Nullable GenerationsRow reencoded,
@@ -65,7 +65,7 @@ public record StreamRow(
     public StreamRow {
         owners = List.copyOf(owners);
         sources = List.copyOf(sources);
-        nodes = List.copyOf(nodes);
+        disks = List.copyOf(disks);
     }
 
     /** Returns whether an existing version or an upload references the stream. */
@@ -100,16 +100,16 @@ public record StreamRow(
         return Math.max(releasedMs, sharing().copyReleasedMs());
     }
 
-    public StreamRow withNodes(List<NodeId> updatedNodes) {
-        return withProgress(checkMs, phase, nextChunk, dueMs, updatedNodes, deleteRoundCount);
+    public StreamRow withDisks(List<DiskId> updatedDisks) {
+        return withProgress(checkMs, phase, nextChunk, dueMs, updatedDisks, deleteRoundCount);
     }
 
     public StreamRow withDue(long ms) {
-        return withProgress(checkMs, phase, nextChunk, ms, nodes, deleteRoundCount);
+        return withProgress(checkMs, phase, nextChunk, ms, disks, deleteRoundCount);
     }
 
     public StreamRow withCheck(long ms) {
-        return withProgress(ms, phase, nextChunk, dueMs, nodes, deleteRoundCount);
+        return withProgress(ms, phase, nextChunk, dueMs, disks, deleteRoundCount);
     }
 
     /** Returns this row with another state of its check and its deletion. */
@@ -118,7 +118,7 @@ public record StreamRow(
             StreamPhase newPhase,
             int newNextChunk,
             long newDueMs,
-            List<NodeId> newNodes,
+            List<DiskId> newDisks,
             int newDeleteRoundCount) {
         return new StreamRow(
                 owners,
@@ -131,7 +131,7 @@ public record StreamRow(
                 newPhase,
                 newNextChunk,
                 newDueMs,
-                newNodes,
+                newDisks,
                 newDeleteRoundCount,
                 pack,
                 reencoded,
@@ -154,7 +154,7 @@ public record StreamRow(
                 phase,
                 nextChunk,
                 dueMs,
-                nodes,
+                disks,
                 deleteRoundCount,
                 newPack,
                 newReencoded,

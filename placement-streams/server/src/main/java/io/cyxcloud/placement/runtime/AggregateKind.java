@@ -19,13 +19,13 @@ public enum AggregateKind {
             List.of(Topics.PLACEMENTS, Topics.SHARD_EVENTS, Topics.STREAM_EVENTS),
             List.of(
                     Topics.CHUNK_EVENTS,
-                    Topics.NODE_COMMANDS,
+                    Topics.DISK_COMMANDS,
                     Topics.SHARD_EVENTS,
                     Topics.MEMBERSHIP_COMMANDS)),
     MEMBERSHIP(
-            "nodes",
+            "disks",
             List.of(Topics.HEARTBEATS, Topics.MEMBERSHIP_COMMANDS),
-            List.of(Topics.NODE_EVENTS, Topics.CLUSTER_MAP, Topics.STREAM_EVENTS)),
+            List.of(Topics.DISK_EVENTS, Topics.CLUSTER_MAP, Topics.STREAM_EVENTS)),
     IDENTITY("identity", List.of(Topics.IDENTITY_COMMANDS), List.of(Topics.IDENTITY_EVENTS));
 
     private final String store;
@@ -66,7 +66,7 @@ public enum AggregateKind {
         return outputs;
     }
 
-    /** Returns the name of the topology node that writes one of the {@link #outputs}. */
+    /** Returns the name of the topology disk that writes one of the {@link #outputs}. */
     public String sink(Topic<?> output) {
         return store + "-to-" + output.baseName();
     }

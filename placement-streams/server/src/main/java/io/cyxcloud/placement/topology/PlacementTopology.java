@@ -38,10 +38,10 @@ import org.apache.kafka.streams.state.Stores;
  * object-commands             -> objects    [store] -> object-events, stream-events,
  *                                                      notifications
  * placements, shard-events,
- * stream-events               -> chunks     [store] -> chunk-events, node-commands,
+ * stream-events               -> chunks     [store] -> chunk-events, disk-commands,
  *                                                      membership-commands, shard-events
  * heartbeats,
- * membership-commands         -> membership [store] -> node-events, cluster-map, stream-events
+ * membership-commands         -> membership [store] -> disk-events, cluster-map, stream-events
  * identity-commands           -> identity   [store] -> identity-events
  * </pre>
  */

@@ -16,7 +16,7 @@ import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteAnnotation;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.PutAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectAcl;
@@ -65,7 +65,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The texts of annotations are packed, rewrapped, collected and erased like object data. */
+/** The texts of annotations are packed, rewrapped, collected and purged like object data. */
 final class AnnotationLifetimeTest {
     private static final KmsEncryption NAMED = new KmsEncryption("named", "", false);
     private static final long WINDOW_MINUTES = PackFixture.HORIZON_MS / PackFixture.MINUTE_MS;
@@ -125,7 +125,7 @@ final class AnnotationLifetimeTest {
     }
 
     @Test
-    void anErasureCoversExistingDeletedAndRelocatedTextsAtOnce() {
+    void aPurgeCoversExistingDeletedAndRelocatedTextsAtOnce() {
         List<StreamId> all = new ArrayList<>(List.of(annotate("moved", packed())));
         at.compact(all);
         all.add(location("moved"));
@@ -141,7 +141,7 @@ final class AnnotationLifetimeTest {
 
         assertThat(
                         at.metadata.execute(
-                                new EraseObject(
+                                new PurgeObject(
                                         at.command(),
                                         at.bucket,
                                         "k",
@@ -332,7 +332,7 @@ final class AnnotationLifetimeTest {
     }
 
     @Test
-    void erasingAnotherVersionRemovesPastAnnotationsButSparesRestoredOnes() {
+    void purgingAnotherVersionRemovesPastAnnotationsButSparesRestoredOnes() {
         StreamId streamed = annotate("streamed", at.streamed());
         StreamId pack = annotate("packed", packed());
         ObjectRow original = at.current("k");
@@ -343,7 +343,7 @@ final class AnnotationLifetimeTest {
 
         assertThat(
                         at.metadata.execute(
-                                new EraseObject(
+                                new PurgeObject(
                                         at.command(),
                                         at.bucket,
                                         "k",

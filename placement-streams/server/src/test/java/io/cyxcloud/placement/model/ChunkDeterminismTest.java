@@ -6,12 +6,12 @@ import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.StreamEvent;
-import io.cyxcloud.events.chunk.StreamEvent.NodesDown;
+import io.cyxcloud.events.chunk.StreamEvent.DisksDown;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
-import io.cyxcloud.events.node.NodeCommand;
-import io.cyxcloud.events.node.NodeCommand.DeleteShards;
+import io.cyxcloud.events.disk.DiskCommand;
+import io.cyxcloud.events.disk.DiskCommand.DeleteShards;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
@@ -97,7 +97,7 @@ class ChunkDeterminismTest {
 
         task.punctuate(wallClockMs + STEP_MS);
 
-        assertThat(task.take(Topics.NODE_COMMANDS)).isNotEmpty();
+        assertThat(task.take(Topics.DISK_COMMANDS)).isNotEmpty();
     }
 
     private FoldTask task() {
@@ -115,26 +115,26 @@ class ChunkDeterminismTest {
         if (random.nextInt(4) > 0) {
             placements.append(StreamWrites.placed(stream, logMs, logMs + LEASE_MS), logMs);
         }
-        for (int index = random.nextInt(3); index < StreamWrites.NODES.size(); index++) {
-            long nodeClockMs = random.nextBoolean() ? logMs : 0;
-            shards.append(StreamWrites.stored(stream, index, nodeClockMs), logMs);
+        for (int index = random.nextInt(3); index < StreamWrites.DISKS.size(); index++) {
+            long diskClockMs = random.nextBoolean() ? logMs : 0;
+            shards.append(StreamWrites.stored(stream, index, diskClockMs), logMs);
         }
         if (random.nextInt(20) == 0) {
-            List<NodeId> down = StreamWrites.NODES.subList(0, random.nextInt(3));
-            streams.append(new NodesDown(step, down, logMs, List.of()), logMs);
+            List<DiskId> down = StreamWrites.DISKS.subList(0, random.nextInt(3));
+            streams.append(new DisksDown(step, down, logMs, List.of()), logMs);
         }
         streams.append(new ObjectWatermark(0, 1, logMs), logMs);
     }
 
     private int confirmMostDeletions(FoldTask task, long logMs) {
         int count = 0;
-        for (NodeCommand command : task.take(Topics.NODE_COMMANDS)) {
+        for (DiskCommand command : task.take(Topics.DISK_COMMANDS)) {
             DeleteShards delete = (DeleteShards) command;
             if (random.nextInt(5) > 0) {
                 delete.shards()
                         .forEach(shard ->
                                 shards.append(
-                                        new ShardDeleted(shard, delete.node(), logMs), logMs));
+                                        new ShardDeleted(shard, delete.disk(), logMs), logMs));
                 count += delete.shards().size();
             }
         }

@@ -10,7 +10,7 @@ import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.ChangeClone;
 import io.cyxcloud.events.object.ObjectCommand.CreateClone;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectCommand.UpdateEncryption;
@@ -76,7 +76,7 @@ final class CloneLifetimeTest {
     }
 
     @Test
-    void aLockPreventsDeletionAndErasureUntilItEnds() {
+    void aLockPreventsDeletionAndPurgeUntilItEnds() {
         StreamId stream = Objects.requireNonNull(at.putPack("current", "deleted"));
         BucketId id = clones.snapshot(at.bucket, "s");
         clones.lock(at.bucket, id, at.nowMs + 500 * PackFixture.MINUTE_MS);
@@ -86,13 +86,13 @@ final class CloneLifetimeTest {
         assertThatThrownBy(() -> clones.lock(at.bucket, id, at.nowMs))
                 .hasMessageContaining("locked until");
         for (String key : List.of("current", "deleted")) {
-            at.erase(key);
+            at.purge(key);
             assertThat(at.metadata.object(id, key)).isPresent();
         }
         assertThat(at.sweep()).doesNotContain(stream);
 
         at.advance(120);
-        List.of("current", "deleted").forEach(at::erase);
+        List.of("current", "deleted").forEach(at::purge);
         at.advance(20);
         assertThat(at.sweep()).as("without waiting for the history window").contains(stream);
         clones.drop(at.bucket, id);
@@ -101,7 +101,7 @@ final class CloneLifetimeTest {
     }
 
     @Test
-    void erasingOneVersionLeavesTheOthersInTheirSnapshots() {
+    void purgingOneVersionLeavesTheOthersInTheirSnapshots() {
         at.broadcast(() ->
                 new ApplyBucketRules(
                         at.command(),
@@ -116,7 +116,7 @@ final class CloneLifetimeTest {
         BucketId newer = clones.snapshot(at.bucket, "newer");
         at.delete("k");
         at.metadata.execute(
-                new EraseObject(
+                new PurgeObject(
                         at.command(),
                         at.bucket,
                         "k",
@@ -221,7 +221,7 @@ final class CloneLifetimeTest {
         assertThat(
                         at.metadata
                                 .execute(
-                                        new EraseObject(
+                                        new PurgeObject(
                                                 at.command(),
                                                 at.bucket,
                                                 "k",

@@ -10,9 +10,9 @@ import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.PutAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
@@ -146,7 +146,7 @@ final class CloneModelTest {
                     remove(id);
                 }
             }
-            case 15 -> erase(bucket, key);
+            case 15 -> purge(bucket, key);
             case 16 -> {
                 for (BucketId snapshot : snapshotsOf(bucket)) {
                     Content past = objects(snapshot).get(key);
@@ -278,9 +278,9 @@ final class CloneModelTest {
         }
     }
 
-    private void erase(BucketId bucket, String key) {
+    private void purge(BucketId bucket, String key) {
         at.metadata.execute(
-                new EraseObject(
+                new PurgeObject(
                         at.command(), bucket, key, null, "test", false, RequestOrigin.UNKNOWN));
         objects(bucket).remove(key);
         snapshotsOf(bucket).forEach(snapshot -> objects(snapshot).remove(key));

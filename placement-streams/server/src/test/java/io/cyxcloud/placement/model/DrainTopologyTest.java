@@ -7,16 +7,16 @@ import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
 import io.cyxcloud.events.chunk.ChunkEvent.QuorumSatisfied;
 import io.cyxcloud.events.chunk.ChunkEvent.ShardsDraining;
-import io.cyxcloud.events.node.MembershipCommand.DrainNode;
-import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
-import io.cyxcloud.events.node.NodeEvent;
-import io.cyxcloud.events.node.NodeEvent.AdminCommandDecided;
-import io.cyxcloud.events.node.NodeEvent.NodeDraining;
-import io.cyxcloud.events.node.NodeEvent.NodeJoined;
-import io.cyxcloud.events.node.NodeEvent.NodeOffline;
+import io.cyxcloud.events.disk.DiskEvent;
+import io.cyxcloud.events.disk.DiskEvent.AdminCommandDecided;
+import io.cyxcloud.events.disk.DiskEvent.DiskDraining;
+import io.cyxcloud.events.disk.DiskEvent.DiskJoined;
+import io.cyxcloud.events.disk.DiskEvent.DiskOffline;
+import io.cyxcloud.events.disk.MembershipCommand.DrainDisk;
+import io.cyxcloud.events.disk.MembershipCommand.ReportDrainProgress;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.EmittedOffsets;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a drain from the admin command, through the chunk partitions' counts, to completion. */
 class DrainTopologyTest {
-    private static final int NODES = 8;
+    private static final int DISKS = 8;
 
     @TempDir private Path stateDir;
     private PipedTopology topology;
@@ -45,11 +45,11 @@ class DrainTopologyTest {
     }
 
     private void drain(long command) {
-        NodeId node = new NodeId("n0");
+        DiskId disk = new DiskId("n0");
         topology.pipe(
                 Topics.MEMBERSHIP_COMMANDS,
                 RecordKeys.ofText("n0"),
-                new DrainNode(Given.command(command), node, List.of(), 0));
+                new DrainDisk(Given.command(command), disk, List.of(), 0));
     }
 
     private List<ReportDrainProgress> counts() {
@@ -59,15 +59,15 @@ class DrainTopologyTest {
     }
 
     @Test
-    void nodeGoesOfflineOnceItsShardsAreMoved() {
-        topology.advanceSeconds(2, IntStream.range(0, NODES));
+    void diskGoesOfflineOnceItsShardsAreMoved() {
+        topology.advanceSeconds(2, IntStream.range(0, DISKS));
         topology.placeAndStore();
         drain(1);
-        topology.advanceSeconds(10, IntStream.range(0, NODES));
+        topology.advanceSeconds(10, IntStream.range(0, DISKS));
 
-        assertThat(topology.read(Topics.NODE_EVENTS))
-                .filteredOn(event -> !(event instanceof NodeJoined))
-                .hasExactlyElementsOfTypes(NodeDraining.class, AdminCommandDecided.class);
+        assertThat(topology.read(Topics.DISK_EVENTS))
+                .filteredOn(event -> !(event instanceof DiskJoined))
+                .hasExactlyElementsOfTypes(DiskDraining.class, AdminCommandDecided.class);
         assertThat(counts())
                 .isNotEmpty()
                 .allMatch(count -> count.shardCount() == 1 && count.bytes() == 100);
@@ -86,18 +86,18 @@ class DrainTopologyTest {
                 .containsExactly(0);
 
         topology.stored(0, 6);
-        topology.advanceSeconds(60, IntStream.range(0, NODES));
+        topology.advanceSeconds(60, IntStream.range(0, DISKS));
         assertThat(topology.read(Topics.CHUNK_EVENTS))
                 .singleElement()
                 .isInstanceOfSatisfying(
                         ShardsDraining.class,
                         draining -> assertThat(draining.draining()).isEmpty());
-        assertThat(topology.read(Topics.NODE_EVENTS))
+        assertThat(topology.read(Topics.DISK_EVENTS))
                 .singleElement()
-                .isInstanceOf(NodeOffline.class);
+                .isInstanceOf(DiskOffline.class);
 
-        topology.advanceSeconds(15, IntStream.range(1, NODES));
-        assertThat(topology.read(Topics.NODE_EVENTS)).as("powered off").isEmpty();
+        topology.advanceSeconds(15, IntStream.range(1, DISKS));
+        assertThat(topology.read(Topics.DISK_EVENTS)).as("powered off").isEmpty();
         assertThat(topology.read(Topics.CHUNK_EVENTS)).as("powered off").isEmpty();
         assertThat(
                         topology.served()
@@ -117,14 +117,14 @@ class DrainTopologyTest {
         topology.pipe(
                 Topics.MEMBERSHIP_COMMANDS,
                 RecordKeys.ofText("n9"),
-                new DrainNode(Given.command(2), new NodeId("n9"), List.of(), 0));
-        List<NodeEvent> events =
-                topology.read(Topics.NODE_EVENTS).stream()
-                        .filter(event -> !(event instanceof NodeJoined))
+                new DrainDisk(Given.command(2), new DiskId("n9"), List.of(), 0));
+        List<DiskEvent> events =
+                topology.read(Topics.DISK_EVENTS).stream()
+                        .filter(event -> !(event instanceof DiskJoined))
                         .toList();
         assertThat(events)
                 .hasExactlyElementsOfTypes(
-                        NodeDraining.class,
+                        DiskDraining.class,
                         AdminCommandDecided.class,
                         AdminCommandDecided.class,
                         AdminCommandDecided.class);

@@ -10,24 +10,24 @@ import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.StreamEvent;
-import io.cyxcloud.events.chunk.StreamEvent.NodesDown;
+import io.cyxcloud.events.chunk.StreamEvent.DisksDown;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
-import io.cyxcloud.events.node.NodeCommand;
-import io.cyxcloud.events.node.NodeCommand.DeleteShards;
+import io.cyxcloud.events.disk.DiskCommand;
+import io.cyxcloud.events.disk.DiskCommand.DeleteShards;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CopyLease;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
@@ -61,9 +61,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Model test of garbage collection, with the real processors of three object partitions and one
  * chunk partition. Each reads its topics at its own speed, and an outage is simulated by not
- * scheduling a task. Writers are slow, give up or commit too late. Nodes drop commands, fail,
+ * scheduling a task. Writers are slow, give up or commit too late. Disks drop commands, fail,
  * return and acknowledge late, and one has a wrong clock. Copies look up their source in a fold
- * that may lag, and race with deletes, erasures, trims and purge steps.
+ * that may lag, and race with deletes, purges, trims and purge steps.
  *
  * <p>For every delete command, no commit in any log (folded or not) may reference the stream now or
  * within the history window. At the end only referenced streams remain, and another interleaving of
@@ -126,7 +126,7 @@ class GarbageModelTest {
             }
         }
 
-        void erase(String key) {
+        void purge(String key) {
             current.remove(key);
             history.removeIf(one -> one.key().equals(key));
         }
@@ -193,7 +193,7 @@ class GarbageModelTest {
                 }
             }
             if (!ending) {
-                copyAndErase(step, nowMs, served, copies, commands, truth, hint);
+                copyAndPurge(step, nowMs, served, copies, commands, truth, hint);
             }
             if (!ending && random.nextInt(12) == 0) {
                 String key = "k" + random.nextInt(20);
@@ -223,10 +223,10 @@ class GarbageModelTest {
                 }
             }
             if (ending ? step == STEPS : random.nextInt(40) == 0) {
-                Set<NodeId> silent = new TreeSet<>(StreamWrites.NODES);
+                Set<DiskId> silent = new TreeSet<>(StreamWrites.DISKS);
                 silent.removeIf(_ -> random.nextInt(3) > 0);
                 streams.append(
-                        new NodesDown(step + 1, List.copyOf(silent), nowMs, List.of()), nowMs);
+                        new DisksDown(step + 1, List.copyOf(silent), nowMs, List.of()), nowMs);
             }
             if (!late.isEmpty() && random.nextInt(8) == 0) {
                 shards.append(late.removeFirst(), nowMs);
@@ -268,7 +268,7 @@ class GarbageModelTest {
     }
 
     /** Starts a copy, often removes its source before it is committed, and commits those due. */
-    private void copyAndErase(
+    private void copyAndPurge(
             int step,
             long nowMs,
             ServedPartitions served,
@@ -294,7 +294,7 @@ class GarbageModelTest {
             if (random.nextInt(3) == 0) {
                 commands.get(partition(key))
                         .append(
-                                new EraseObject(
+                                new PurgeObject(
                                         Given.command(step),
                                         Given.BUCKET,
                                         key,
@@ -303,7 +303,7 @@ class GarbageModelTest {
                                         false,
                                         RequestOrigin.UNKNOWN),
                                 nowMs);
-                truth.erase(key);
+                truth.purge(key);
             }
         }
         for (int p = 0; p < OBJECT_PARTITIONS; p++) {
@@ -365,8 +365,8 @@ class GarbageModelTest {
         if (placed) {
             placements.append(StreamWrites.placed(stream, nowMs, leaseEndMs), nowMs);
         }
-        for (int i = 0; i < StreamWrites.NODES.size(); i++) {
-            // The first node's clock is stuck at zero.
+        for (int i = 0; i < StreamWrites.DISKS.size(); i++) {
+            // The first disk's clock is stuck at zero.
             ShardStored stored = StreamWrites.stored(stream, i, i == 0 ? 0 : nowMs);
             if (i == 5 && random.nextInt(4) == 0) {
                 late.add(stored);
@@ -408,7 +408,7 @@ class GarbageModelTest {
         }
     }
 
-    /** Simulates nodes that either execute a delete command or never receive it. */
+    /** Simulates disks that either execute a delete command or never receive it. */
     private void executeDeletes(
             FoldTask chunks,
             Model truth,
@@ -416,13 +416,13 @@ class GarbageModelTest {
             long nowMs,
             int dropOneIn,
             String hint) {
-        for (NodeCommand command : chunks.take(Topics.NODE_COMMANDS)) {
+        for (DiskCommand command : chunks.take(Topics.DISK_COMMANDS)) {
             DeleteShards delete = (DeleteShards) command;
             boolean lost = dropOneIn > 0 && random.nextInt(dropOneIn) == 0;
             for (ShardId shard : delete.shards()) {
                 truth.assertDeletable(shard.chunk().stream(), nowMs, hint);
                 if (!lost) {
-                    shards.append(new ShardDeleted(shard, delete.node(), nowMs), nowMs);
+                    shards.append(new ShardDeleted(shard, delete.disk(), nowMs), nowMs);
                 }
             }
         }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.StreamEvent;
-import io.cyxcloud.events.node.NodeCommand.DeleteShards;
+import io.cyxcloud.events.disk.DiskCommand.DeleteShards;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
@@ -220,7 +220,7 @@ final class HistoryTrimTest {
             chunks.punctuate(nowMs);
         }
         Set<StreamId> deleted = new HashSet<>();
-        for (var command : chunks.take(Topics.NODE_COMMANDS)) {
+        for (var command : chunks.take(Topics.DISK_COMMANDS)) {
             ((DeleteShards) command).shards().forEach(shard -> deleted.add(shard.chunk().stream()));
         }
         return deleted;

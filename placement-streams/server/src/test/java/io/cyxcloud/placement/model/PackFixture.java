@@ -3,8 +3,8 @@ package io.cyxcloud.placement.model;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.StreamEvent;
+import io.cyxcloud.events.disk.DiskCommand.DeleteShards;
 import io.cyxcloud.events.log.LogPosition;
-import io.cyxcloud.events.node.NodeCommand.DeleteShards;
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
@@ -14,8 +14,8 @@ import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectContent;
 import io.cyxcloud.events.object.ObjectEvent;
@@ -50,7 +50,7 @@ import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.BucketState.BucketActive;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
-import io.cyxcloud.placement.client.ErasureClient;
+import io.cyxcloud.placement.client.PurgeClient;
 import io.cyxcloud.placement.client.RoutedMetadata;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.object.core.Given;
@@ -87,7 +87,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     static final int ENTRY_BYTES = 16;
 
     final Metadata metadata;
-    final ErasureClient erasures;
+    final PurgeClient purges;
     final BucketId bucket;
     final FoldTask chunks;
     final List<FoldTask> objects = new ArrayList<>();
@@ -143,7 +143,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                                         apply(partition, new IdleTick(command()))));
         var _ = served.openBuckets(0, new Rows(new MapStore())); // for the names of buckets
         metadata = new RoutedMetadata(queries, this, Duration.ofMinutes(1));
-        erasures = new ErasureClient(queries, Duration.ofMinutes(1));
+        purges = new PurgeClient(queries, Duration.ofMinutes(1));
         bucket = Given.BUCKET;
     }
 
@@ -242,9 +242,9 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                 });
     }
 
-    void erase(String key) {
+    void purge(String key) {
         metadata.execute(
-                new EraseObject(
+                new PurgeObject(
                         command(), bucket, key, null, "test", false, RequestOrigin.UNKNOWN));
     }
 
@@ -288,7 +288,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
         Bytes cursor = Bytes.EMPTY;
         do {
             RemnantsResponse page =
-                    erasures.remnants(
+                    purges.remnants(
                             new FindRemnants(0, purgeMs, purgeMs + LEASE_MS, List.of(), cursor));
             page.remnants().forEach(remnant -> found.put(remnant.stream(), remnant.kind()));
             cursor = page.next();
@@ -346,7 +346,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
         for (int step = 0; step < 4; step++) {
             chunks.punctuate(nowMs);
         }
-        for (var command : chunks.take(Topics.NODE_COMMANDS)) {
+        for (var command : chunks.take(Topics.DISK_COMMANDS)) {
             ((DeleteShards) command).shards().forEach(shard -> deletedChunks.add(shard.chunk()));
         }
         deletedChunks.forEach(chunk -> deleted.add(chunk.stream()));

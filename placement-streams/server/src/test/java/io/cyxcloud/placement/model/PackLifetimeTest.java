@@ -100,7 +100,7 @@ final class PackLifetimeTest {
         assertThat(at.metadata.relocate(winner)).containsExactly(new ObjectAccepted());
         assertThat(rejection(loser.getFirst())).isEqualTo(Rejection.PRECONDITION_FAILED);
         assertThat(at.current("key").version().body()).isEqualTo(winner.getFirst().body());
-        at.erase("key");
+        at.purge("key");
         assertThat(rejection(loser.getFirst())).isEqualTo(Rejection.NO_SUCH_VERSION);
         assertThat(at.events).filteredOn(DataRelocated.class::isInstance).hasSize(1);
     }
@@ -143,8 +143,8 @@ final class PackLifetimeTest {
         List<Packed> never = at.pack(2);
         at.put("a", late.get(0), 0);
         at.put("b", never.get(0), 0);
-        at.erase("a");
-        at.erase("b");
+        at.purge("a");
+        at.purge("b");
         trim();
         at.advance(59);
         assertThat(at.deleted).isEmpty();
@@ -197,7 +197,7 @@ final class PackLifetimeTest {
     }
 
     @Test
-    void anErasureEmptiesEveryPackWithACopyAndKeepsTheHistoryOfItsNeighbours() {
+    void aPurgeEmptiesEveryPackWithACopyAndKeepsTheHistoryOfItsNeighbours() {
         StreamId former = at.putPack("secret", "live", "deleted");
         at.advance(20);
         long thenMs = at.nowMs;
@@ -205,7 +205,7 @@ final class PackLifetimeTest {
         at.compact(List.of(former));
         StreamId latest = packOf("secret");
 
-        at.erase("secret");
+        at.purge("secret");
         assertThat(at.candidates(PURGE)).containsExactly(latest);
         at.compact(List.of(latest));
         at.advance(20);
@@ -217,14 +217,14 @@ final class PackLifetimeTest {
     }
 
     @Test
-    void aPackWhoseOnlyMemberIsErasedIsDeletedAtOnce() {
+    void aPackWhoseOnlyMemberIsPurgedIsDeletedAtOnce() {
         StreamId live = at.putPack("live");
         StreamId deleted = at.putPack("deleted");
         at.delete("deleted");
         at.advance(1);
 
-        at.erase("live");
-        at.erase("deleted");
+        at.purge("live");
+        at.purge("deleted");
 
         assertThat(at.sweep()).containsExactlyInAnyOrder(live, deleted);
         assertThat(at.chunks.rows("MP")).isEmpty();

@@ -13,7 +13,7 @@ import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
-import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
+import io.cyxcloud.events.object.ObjectEvent.ObjectPurged;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionId;
@@ -39,8 +39,8 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs random writes, erasures, restores and trims against a packer whose commands are delayed,
- * lost or repeated. No readable version may lose its pack, every copy of an erased one must go, and
+ * Runs random writes, purges, restores and trims against a packer whose commands are delayed,
+ * lost or repeated. No readable version may lose its pack, every copy of a purged one must go, and
  * nothing may be left in the end.
  */
 final class PackModelTest {
@@ -59,7 +59,7 @@ final class PackModelTest {
     /** The packs that each version was ever in. */
     private final Map<VersionId, Set<StreamId>> copies = new HashMap<>();
 
-    private final Set<StreamId> erasedPacks = new HashSet<>();
+    private final Set<StreamId> purgedPacks = new HashSet<>();
 
     PackModelTest(@TempDir Path directory) {
         at = new PackFixture(directory);
@@ -99,8 +99,8 @@ final class PackModelTest {
                 .allMatch(RemnantKind.DELETING::equals);
         readEvents();
         assertThat(at.deleted)
-                .as("packs with erased bytes, seed %d", seed)
-                .containsAll(erasedPacks);
+                .as("packs with purged bytes, seed %d", seed)
+                .containsAll(purgedPacks);
 
         for (int key = 0; key < KEY_COUNT; key++) {
             deleteAllVersions("k" + key);
@@ -139,7 +139,7 @@ final class PackModelTest {
                     case 2 -> at.chunks.restart();
                     case 3 -> at.backUp();
                     default -> {
-                        at.erase(key);
+                        at.purge(key);
                         samples.removeIf(sample -> sample.key().equals(key));
                     }
                 }
@@ -237,10 +237,10 @@ final class PackModelTest {
             switch (event) {
                 case ObjectCommitted e -> copied(e.version().id(), e.version().body());
                 case DataRelocated e -> copied(e.version(), e.body());
-                case ObjectErased e ->
+                case ObjectPurged e ->
                         e.versions()
                                 .forEach(version ->
-                                        erasedPacks.addAll(copies.getOrDefault(version, Set.of())));
+                                        purgedPacks.addAll(copies.getOrDefault(version, Set.of())));
                 default -> {}
             }
         }

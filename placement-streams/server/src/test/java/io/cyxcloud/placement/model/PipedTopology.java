@@ -4,15 +4,15 @@ import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.RecordMarker;
-import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
@@ -43,7 +43,7 @@ import org.apache.kafka.streams.test.TestRecord;
  * partition, and the log starts at second 1,000.
  */
 final class PipedTopology implements AutoCloseable {
-    /** A COMPACT chunk whose shards {@link #placeAndStore} puts on nodes n0 to n5. */
+    /** A COMPACT chunk whose shards {@link #placeAndStore} puts on disks n0 to n5. */
     static final ChunkId CHUNK = new ChunkId(new StreamId(Given.id(5)), 0);
 
     private static final Duration STEP = Duration.ofMillis(250);
@@ -102,9 +102,9 @@ final class PipedTopology implements AutoCloseable {
                 .readRecordsToList();
     }
 
-    /** Advances the clock while the given nodes send one heartbeat per second. */
-    void advanceSeconds(int seconds, IntStream liveNodes) {
-        int[] numbers = liveNodes.toArray();
+    /** Advances the clock while the given disks send one heartbeat per second. */
+    void advanceSeconds(int seconds, IntStream liveDisks) {
+        int[] numbers = liveDisks.toArray();
         for (int second = 0; second < seconds; second++) {
             for (int number : numbers) {
                 pipe(Topics.HEARTBEATS, RecordKeys.ofText("n" + number), heartbeat(number));
@@ -117,9 +117,9 @@ final class PipedTopology implements AutoCloseable {
 
     private static Heartbeat heartbeat(int number) {
         return new Heartbeat(
-                new NodeId("n" + number),
-                new NodeLocation("dc" + number % 4, "r"),
-                new NodeEndpoint("localhost", 9000 + number),
+                new DiskId("n" + number),
+                new DiskLocation("dc" + number % 4, "r"),
+                new DiskEndpoint("localhost", 9000 + number),
                 1L << 30,
                 0,
                 0,
@@ -140,12 +140,12 @@ final class PipedTopology implements AutoCloseable {
                 -1);
     }
 
-    void stored(int index, int node) {
+    void stored(int index, int disk) {
         pipe(
                 Topics.SHARD_EVENTS,
                 RecordKeys.ofStream(CHUNK.stream()),
                 new ShardStored(
-                        new ShardId(CHUNK, index), new NodeId("n" + node), 100, Bytes.EMPTY, 2));
+                        new ShardId(CHUNK, index), new DiskId("n" + disk), 100, Bytes.EMPTY, 2));
     }
 
     void placeAndStore() {
@@ -159,7 +159,7 @@ final class PipedTopology implements AutoCloseable {
                         1,
                         400,
                         100,
-                        IntStream.range(0, 6).mapToObj(i -> new NodeId("n" + i)).toList(),
+                        IntStream.range(0, 6).mapToObj(i -> new DiskId("n" + i)).toList(),
                         1_000_000,
                         2_000_000_000,
                         List.of()));

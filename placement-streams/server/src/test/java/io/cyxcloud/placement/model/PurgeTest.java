@@ -17,10 +17,10 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
-import io.cyxcloud.placement.api.query.MetadataResponse.ErasuresResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
 import io.cyxcloud.placement.api.query.RemnantKind;
 import io.cyxcloud.placement.api.query.StoredVersion;
-import io.cyxcloud.placement.api.row.ErasureRow;
+import io.cyxcloud.placement.api.row.PurgeRow;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -41,32 +41,32 @@ final class PurgeTest {
     }
 
     @Test
-    void erasuresArePendingUntilAPurgeCompletesThem() {
+    void purgesArePendingUntilAPurgeCompletesThem() {
         for (int i = 0; i < 8; i++) {
             at.put("k" + i, at.inline(), 0);
-            at.erase("k" + i);
+            at.purge("k" + i);
         }
-        at.erase("missing");
-        List<ErasuresResponse> begun = pending();
-        assertThat(begun.stream().mapToLong(ErasuresResponse::count).sum()).isEqualTo(8);
+        at.purge("missing");
+        List<PurgesResponse> begun = pending();
+        assertThat(begun.stream().mapToLong(PurgesResponse::count).sum()).isEqualTo(8);
         at.put("late", at.inline(), 0);
-        at.erase("late");
+        at.purge("late");
 
-        Iterator<ErasuresResponse> partitions = begun.iterator();
+        Iterator<PurgesResponse> partitions = begun.iterator();
         at.broadcast(() -> new AdvancePurge(at.command(), 0, partitions.next().lastOffset()));
 
         assertThat(pending())
-                .flatExtracting(ErasuresResponse::oldest)
-                .extracting(ErasureRow::key)
+                .flatExtracting(PurgesResponse::oldest)
+                .extracting(PurgeRow::key)
                 .containsExactly("late");
-        assertThat(pending().stream().mapToLong(ErasuresResponse::count).sum()).isEqualTo(1);
+        assertThat(pending().stream().mapToLong(PurgesResponse::count).sum()).isEqualTo(1);
     }
 
     @Test
-    void anErasedPackGoesAsSoonAsTheBackupHasItsRelocations() {
+    void aPurgedPackGoesAsSoonAsTheBackupHasItsRelocations() {
         StreamId pack = at.putPack("secret", "neighbour");
         at.putPack("unrelated");
-        at.erase("secret");
+        at.purge("secret");
         long purgeMs = at.nowMs;
         at.backUp();
         assertThat(at.remnants(purgeMs)).isEqualTo(Map.of(pack, RemnantKind.SHARED));
@@ -90,7 +90,7 @@ final class PurgeTest {
         StreamId unused = ((Packed) at.repack(versions).getFirst().body()).pack();
         List<RelocateData> moves = at.repack(versions);
         StreamId halfUsed = ((Packed) moves.getFirst().body()).pack();
-        at.erase("secret");
+        at.purge("secret");
         at.metadata.relocate(moves);
         long purgeMs = at.nowMs;
         at.backUp();
@@ -142,13 +142,13 @@ final class PurgeTest {
             packs.add(at.pack(1).getFirst().pack());
         }
         packs.add(at.putPack("secret", "neighbour"));
-        at.erase("secret");
+        at.purge("secret");
 
         assertThat(at.remnants(at.nowMs).keySet()).isEqualTo(packs);
     }
 
     @Test
-    void anErasureDeletesANoncurrentVersionThatWasDeletedBefore() {
+    void aPurgeDeletesANoncurrentVersionThatWasDeletedBefore() {
         var versioned = new BucketRules(1, BucketVersioning.ENABLED, false, null);
         at.broadcast(() -> new ApplyBucketRules(at.command(), at.bucket, versioned, null, null));
         Streamed old = at.streamed();
@@ -161,7 +161,7 @@ final class PurgeTest {
                         at.command(), at.bucket, "secret", new Always(), at.nowMs, version, false));
         assertThat(at.sweep()).isEmpty();
 
-        at.erase("secret");
+        at.purge("secret");
         assertThat(at.remnants(at.nowMs))
                 .isEqualTo(Map.of(old.firstStream(), RemnantKind.RETAINED));
 
@@ -172,7 +172,7 @@ final class PurgeTest {
     }
 
     @Test
-    void anErasureDeletesTheStreamsThatAVersionWasRelocatedFrom() {
+    void aPurgeDeletesTheStreamsThatAVersionWasRelocatedFrom() {
         Streamed old = at.streamed();
         Streamed moved = at.streamed();
         at.put("secret", old, 0);
@@ -188,7 +188,7 @@ final class PurgeTest {
                         RequestOrigin.UNKNOWN));
         assertThat(at.sweep()).isEmpty();
 
-        at.erase("secret");
+        at.purge("secret");
 
         assertThat(at.remnants(at.nowMs)).containsOnlyKeys(old.firstStream(), moved.firstStream());
     }
@@ -197,7 +197,7 @@ final class PurgeTest {
         return new ExactVersion(at.current(key).sequence(), at.current(key).id());
     }
 
-    private List<ErasuresResponse> pending() {
-        return at.erasures.pending(PackFixture.OBJECT_PARTITIONS, 1, true);
+    private List<PurgesResponse> pending() {
+        return at.purges.pending(PackFixture.OBJECT_PARTITIONS, 1, true);
     }
 }

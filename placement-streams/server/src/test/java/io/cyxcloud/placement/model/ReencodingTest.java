@@ -15,7 +15,7 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
@@ -36,7 +36,7 @@ class ReencodingTest {
     private static final ChunkCoding OLD = ChunkCoding.of(StorageClass.COMPACT);
     private static final ChunkCoding NEW = new ChunkCoding("COMPACT", MIRROR, List.of());
     private static final long KEEP_MINUTES = 40;
-    private static final NodeId NODE = StreamWrites.NODES.getFirst();
+    private static final DiskId DISK = StreamWrites.DISKS.getFirst();
 
     private PackFixture at;
     private StreamId stream;
@@ -80,17 +80,17 @@ class ReencodingTest {
         at.deletedChunks.clear();
         at.advance(60);
         assertThat(at.deletedChunks).containsExactly(chunk(0));
-        for (int i = 0; i < StreamWrites.NODES.size(); i++) {
-            append(new ShardDeleted(new ShardId(chunk(0), i), StreamWrites.NODES.get(i), at.nowMs));
+        for (int i = 0; i < StreamWrites.DISKS.size(); i++) {
+            append(new ShardDeleted(new ShardId(chunk(0), i), StreamWrites.DISKS.get(i), at.nowMs));
         }
-        append(new ShardMissing(new ShardId(chunk(0), 0), NODE, "a slow reader", at.nowMs));
+        append(new ShardMissing(new ShardId(chunk(0), 0), DISK, "a slow reader", at.nowMs));
         at.deletedChunks.clear();
         at.advance(240);
         assertThat(at.deletedChunks).isEmpty();
         assertThat(at.chunks.rows("c")).hasSize(1);
         assertThat(at.chunks.rows("q")).as("nothing is scheduled").isEmpty();
 
-        append(new ShardStored(new ShardId(chunk(0), 0), NODE, 100, Bytes.EMPTY, at.nowMs));
+        append(new ShardStored(new ShardId(chunk(0), 0), DISK, 100, Bytes.EMPTY, at.nowMs));
         at.advance(5);
         assertThat(at.deletedChunks).containsExactly(chunk(0));
     }
@@ -130,7 +130,7 @@ class ReencodingTest {
 
     @Test
     void aGenerationThatTheLogHasNotClaimedIsKept() {
-        append(new ShardStored(new ShardId(chunk(3), 0), NODE, 400, Bytes.EMPTY, at.nowMs));
+        append(new ShardStored(new ShardId(chunk(3), 0), DISK, 400, Bytes.EMPTY, at.nowMs));
         at.advance(600);
 
         assertThat(at.deletedChunks).isEmpty();
@@ -138,10 +138,10 @@ class ReencodingTest {
     }
 
     @Test
-    void anErasureDeletesEveryGenerationAtOnce() {
+    void aPurgeDeletesEveryGenerationAtOnce() {
         reencode(1);
         start(2, 8);
-        at.erase("k");
+        at.purge("k");
         at.backUp();
         at.advance(5);
         assertThat(at.deletedChunks).containsExactlyInAnyOrder(chunk(0), chunk(1));
@@ -170,7 +170,7 @@ class ReencodingTest {
         at.sweep();
         assertThat(at.metadata.generations(stream).pack()).isTrue();
         reencode(1);
-        at.erase("a");
+        at.purge("a");
         at.backUp();
         at.sweep();
 
@@ -195,7 +195,7 @@ class ReencodingTest {
     }
 
     private void place(int generation) {
-        List<NodeId> nodes = StreamWrites.NODES.subList(0, 2);
+        List<DiskId> disks = StreamWrites.DISKS.subList(0, 2);
         append(
                 new ChunkPlaced(
                         chunk(generation),
@@ -204,7 +204,7 @@ class ReencodingTest {
                         1,
                         400,
                         400,
-                        nodes,
+                        disks,
                         at.nowMs,
                         at.nowMs,
                         List.of()));

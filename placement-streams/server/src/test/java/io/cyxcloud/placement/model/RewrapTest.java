@@ -9,7 +9,7 @@ import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
@@ -134,7 +134,7 @@ final class RewrapTest {
     }
 
     @Test
-    void anErasureRecognizesARewrappedCopyOfItsData() {
+    void aPurgeRecognizesARewrappedCopyOfItsData() {
         Inline body = at.inline();
         at.put("key", body, 0);
         var first = new ExactVersion(at.current("key").sequence(), at.current("key").id());
@@ -149,7 +149,7 @@ final class RewrapTest {
 
         ObjectReply reply =
                 at.metadata.execute(
-                        new EraseObject(
+                        new PurgeObject(
                                 at.command(),
                                 at.bucket,
                                 "key",

@@ -10,7 +10,7 @@ import io.cyxcloud.events.object.ObjectCommand.AbortUpload;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
@@ -24,7 +24,7 @@ import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.StreamSlice;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.FoundVersion;
-import io.cyxcloud.placement.api.query.MetadataQuery.FindSharedErasures;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindSharedPurges;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
@@ -78,19 +78,19 @@ final class SharedStreamTest {
     }
 
     @Test
-    void erasingOneSideKeepsAndReportsTheOther() {
+    void purgingOneSideKeepsAndReportsTheOther() {
         copy("source", "first");
         copy("source", "second");
 
-        erase("first");
+        purge("first");
         assertThat(report()).containsExactlyInAnyOrder("first: source", "first: second");
-        erase("source");
+        purge("source");
         assertThat(report()).containsExactlyInAnyOrder("first: second", "source: second");
         assertThat(at.remnants(at.nowMs)).as("the purge does not wait for a copy").isEmpty();
         at.advance(600);
         assertThat(at.deleted).isEmpty();
 
-        erase("second");
+        purge("second");
 
         assertThat(at.deleted).containsExactly(stream);
         assertThat(report()).isEmpty();
@@ -98,12 +98,12 @@ final class SharedStreamTest {
     }
 
     @Test
-    void erasingTheSourceLeavesTheHistoryOfACopyRestorable() {
+    void purgingTheSourceLeavesTheHistoryOfACopyRestorable() {
         copy("source", "copy");
         long thenMs = at.nowMs;
         at.delete("copy");
 
-        erase("source");
+        purge("source");
         at.advance(200);
 
         assertThat(report()).containsExactly("source: history of copy");
@@ -116,16 +116,16 @@ final class SharedStreamTest {
                 .isInstanceOf(ObjectWritten.class);
         at.advance(600);
         assertThat(at.deleted).isEmpty();
-        erase("copy");
+        purge("copy");
         assertThat(at.deleted).containsExactly(stream);
     }
 
     @Test
-    void erasingACopyLeavesTheHistoryOfTheSourceUntilItIsTrimmed() {
+    void purgingACopyLeavesTheHistoryOfTheSourceUntilItIsTrimmed() {
         copy("source", "copy");
         at.delete("source");
 
-        erase("copy");
+        purge("copy");
         at.advance(200);
         assertThat(at.deleted).isEmpty();
         assertThat(report()).containsExactly("copy: history of source");
@@ -135,10 +135,10 @@ final class SharedStreamTest {
     }
 
     @Test
-    void aCopyInFlightEitherKeepsAnErasedStreamOrIsRejected() {
+    void aCopyInFlightEitherKeepsAPurgedStreamOrIsRejected() {
         Streamed early = lookUp("source");
         Streamed late = lookUp("source");
-        at.erase("source");
+        at.purge("source");
         assertThat(at.remnants(at.nowMs)).isEqualTo(Map.of(stream, RemnantKind.RETAINED));
 
         assertThat(at.put("early", early, 0)).isInstanceOf(ObjectWritten.class);
@@ -149,9 +149,9 @@ final class SharedStreamTest {
     }
 
     @Test
-    void withoutAPurgeAnErasedStreamGoesWhenTheLeasesOfItsCopiesEnd() {
+    void withoutAPurgeAPurgedStreamGoesWhenTheLeasesOfItsCopiesEnd() {
         Streamed copy = lookUp("source");
-        at.erase("source");
+        at.purge("source");
 
         at.advance(10);
         assertThat(at.deleted).isEmpty();
@@ -163,13 +163,13 @@ final class SharedStreamTest {
     }
 
     @Test
-    void theVersionsOfASelfCopyAreErasedOneByOne() {
+    void theVersionsOfASelfCopyArePurgedOneByOne() {
         ExactVersion original = currentVersion("source");
         copy("source", "source");
 
         assertThat(
                         at.metadata.execute(
-                                new EraseObject(
+                                new PurgeObject(
                                         at.command(),
                                         at.bucket,
                                         "source",
@@ -182,12 +182,12 @@ final class SharedStreamTest {
         assertThat(report()).containsExactly("source: source");
         assertThat(at.deleted).isEmpty();
 
-        erase("source");
+        purge("source");
         assertThat(at.deleted).containsExactly(stream);
     }
 
     @Test
-    void anErasureFindsDeletedNoncurrentVersionsThatShareAStreamWithTheCurrentOne() {
+    void aPurgeFindsDeletedNoncurrentVersionsThatShareAStreamWithTheCurrentOne() {
         var versioned = new BucketRules(1, BucketVersioning.ENABLED, false, null);
         at.broadcast(() -> new ApplyBucketRules(at.command(), at.bucket, versioned, null, null));
         ExactVersion original = currentVersion("source");
@@ -207,7 +207,7 @@ final class SharedStreamTest {
                             false));
         }
 
-        erase("source");
+        purge("source");
 
         assertThat(at.deleted).containsExactly(stream);
     }
@@ -227,7 +227,7 @@ final class SharedStreamTest {
                         null,
                         RequestOrigin.UNKNOWN));
 
-        erase("source");
+        purge("source");
 
         assertThat(at.deleted).containsExactly(moved.firstStream());
         assertThat(report()).containsExactly("source: copy");
@@ -252,7 +252,7 @@ final class SharedStreamTest {
 
         at.metadata.execute(
                 new AbortUpload(at.command(), at.bucket, "upload", Given.upload(1), at.nowMs));
-        erase("upload");
+        purge("upload");
 
         assertThat(at.deleted).contains(stream);
     }
@@ -325,18 +325,18 @@ final class SharedStreamTest {
         return new CommitPart(at.command(), at.bucket, "upload", Given.upload(1), part, false);
     }
 
-    /** Erases a key and fences the copies in flight, as the command does. */
-    private void erase(String key) {
-        at.erase(key);
+    /** Purges a key and fences the copies in flight, as the command does. */
+    private void purge(String key) {
+        at.purge(key);
         at.backUp();
         at.sweep();
     }
 
     private List<String> report() {
         at.sweep();
-        return at.erasures.shared(new FindSharedErasures(0, null, Bytes.EMPTY)).shared().stream()
+        return at.purges.shared(new FindSharedPurges(0, null, Bytes.EMPTY)).shared().stream()
                 .map(one ->
-                        one.erased().key()
+                        one.purged().key()
                                 + (one.untilMs() == 0 ? ": " : ": history of ")
                                 + one.holder().key())
                 .toList();

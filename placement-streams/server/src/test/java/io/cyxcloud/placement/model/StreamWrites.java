@@ -9,7 +9,7 @@ import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
@@ -22,12 +22,12 @@ import java.util.stream.IntStream;
 
 /** Builds the records of a writer that stores a stream of one chunk. Times are Unix ms. */
 public final class StreamWrites {
-    public static final List<NodeId> NODES =
-            IntStream.range(0, 6).mapToObj(i -> new NodeId("n" + i)).toList();
+    public static final List<DiskId> DISKS =
+            IntStream.range(0, 6).mapToObj(i -> new DiskId("n" + i)).toList();
 
     private StreamWrites() {}
 
-    /** Returns the placement of the stream's first chunk on {@link #NODES}. */
+    /** Returns the placement of the stream's first chunk on {@link #DISKS}. */
     public static ChunkPlaced placed(StreamId stream, long nowMs, long leaseEndMs) {
         return new ChunkPlaced(
                 new ChunkId(stream, 0),
@@ -36,17 +36,17 @@ public final class StreamWrites {
                 1,
                 400,
                 100,
-                NODES,
+                DISKS,
                 nowMs,
                 leaseEndMs,
                 List.of());
     }
 
-    /** Returns the acknowledgement of a shard by the node that {@link #placed} assigns it to. */
+    /** Returns the acknowledgement of a shard by the disk that {@link #placed} assigns it to. */
     public static ShardStored stored(StreamId stream, int index, long atMs) {
         return new ShardStored(
                 new ShardId(new ChunkId(stream, 0), index),
-                NODES.get(index),
+                DISKS.get(index),
                 100,
                 Bytes.EMPTY,
                 atMs);

@@ -106,19 +106,19 @@ class TransitionTest {
     }
 
     @Test
-    void anErasureReachesBothLocations() {
+    void aPurgeReachesBothLocations() {
         Streamed old = putDue("k");
         Streamed copy = at.streamed();
         at.metadata.execute(move(due().getFirst(), copy));
 
-        at.erase("k");
+        at.purge("k");
         at.backUp();
 
         assertThat(at.sweep()).containsExactlyInAnyOrder(old.firstStream(), copy.firstStream());
     }
 
     @Test
-    void aTransitionOfACopyLeavesItsSourceAndBothRemainErasable() {
+    void aTransitionOfACopyLeavesItsSourceAndBothRemainPurgeable() {
         StreamManifest source = putDue("source").streams().getFirst();
         var slice = new StreamSlice(1, at.nowMs, 0, source.lengthBytes(), false);
         at.put("copy", new Streamed(List.of(source.withSlice(slice))), 0);
@@ -134,10 +134,10 @@ class TransitionTest {
         assertThat(at.sweep()).isEmpty();
         assertThat(at.current("source").version().attributes().storageClass()).isEqualTo("COMPACT");
 
-        at.erase("copy");
+        at.purge("copy");
         at.backUp();
         assertThat(at.sweep()).containsExactly(moved.stream());
-        at.erase("source");
+        at.purge("source");
         at.backUp();
         assertThat(at.sweep()).containsExactlyInAnyOrder(moved.stream(), source.stream());
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.query.ListQuery;
@@ -53,7 +53,7 @@ class HistoryTablesTest {
     }
 
     @Test
-    void erasureLeavesOnlyItsTimestamp() {
+    void purgeLeavesOnlyItsTimestamp() {
         apply(100, inline(1, "a"));
         apply(110, inline(5, "ab"));
         apply(200, inline(2, "a"));
@@ -64,7 +64,7 @@ class HistoryTablesTest {
         apply(400, inline(4, "a"));
         apply(
                 500,
-                new EraseObject(
+                new PurgeObject(
                         Given.command(6),
                         Given.BUCKET,
                         "a",
@@ -75,14 +75,14 @@ class HistoryTablesTest {
         for (long timeMs : new long[] {100, 250, 450, 500}) {
             assertThat(versionAt("a", timeMs)).isZero();
         }
-        assertThat(tables.versions().history().erasedMs(Given.BUCKET, "a")).isEqualTo(500);
+        assertThat(tables.versions().history().purgedMs(Given.BUCKET, "a")).isEqualTo(500);
         assertThat(store.dump()).noneMatch(row -> row.matches("[kj].*"));
         assertThat(versionAt("ab", 500)).isEqualTo(5);
         apply(600, inline(7, "a"));
-        assertThat(versionAt("a", 600)).as("an erased key can be written again").isEqualTo(7);
+        assertThat(versionAt("a", 600)).as("a purged key can be written again").isEqualTo(7);
         tables.versions().history().expire(700, HistoryTables.EXPIRED_PER_COMMAND_MAX);
         assertThat(store.dump()).noneMatch(row -> row.startsWith("x"));
-        assertThat(tables.versions().history().erasedMs(Given.BUCKET, "a")).isEqualTo(500);
+        assertThat(tables.versions().history().purgedMs(Given.BUCKET, "a")).isEqualTo(500);
     }
 
     /** Each key has 100 versions, but the listing needs only one read and one seek per key. */

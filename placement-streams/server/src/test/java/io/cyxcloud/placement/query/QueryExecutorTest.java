@@ -2,7 +2,7 @@ package io.cyxcloud.placement.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.query.MetadataQuery;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBucket;
@@ -108,18 +108,18 @@ class QueryExecutorTest {
     }
 
     @Test
-    void aNodeMayQueryOnlyItsOwnShards() {
-        QueryPeer node = new QueryPeer("disk", "n1");
-        assertThat(submit(node, new FindHeldShards(0, new NodeId("n1"), null, 1), LONG).join())
+    void aDiskMayQueryOnlyItsOwnShards() {
+        QueryPeer disk = new QueryPeer("disk", "n1");
+        assertThat(submit(disk, new FindHeldShards(0, new DiskId("n1"), null, 1), LONG).join())
                 .isEqualTo(new NotOwnerResponse(0));
-        assertThat(submit(node, new FindOwners(MetadataTable.CHUNKS), LONG).join())
+        assertThat(submit(disk, new FindOwners(MetadataTable.CHUNKS), LONG).join())
                 .isInstanceOf(OwnersResponse.class);
         for (MetadataQuery other :
                 List.of(
-                        new FindHeldShards(0, new NodeId("n2"), null, 1),
+                        new FindHeldShards(0, new DiskId("n2"), null, 1),
                         new FindBucket("b"),
                         new FindUsers())) {
-            assertThat(submit(node, other, LONG).join()).isInstanceOf(InvalidQueryResponse.class);
+            assertThat(submit(disk, other, LONG).join()).isInstanceOf(InvalidQueryResponse.class);
         }
     }
 

@@ -19,7 +19,7 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamManifest;
@@ -199,7 +199,7 @@ class ReplayedPartitionTest {
                 new StreamManifest(plain.stream(), 400, 1, 400, plain.key(), 400, leaseEndMs, null);
         streams.add(stream);
         ChunkId chunk = new ChunkId(stream.stream(), 0);
-        List<NodeId> nodes = IntStream.range(0, 14).mapToObj(i -> new NodeId("n" + i)).toList();
+        List<DiskId> disks = IntStream.range(0, 14).mapToObj(i -> new DiskId("n" + i)).toList();
         pipe(
                 Topics.PLACEMENTS,
                 new ChunkPlaced(
@@ -209,7 +209,7 @@ class ReplayedPartitionTest {
                         1,
                         400,
                         40,
-                        nodes,
+                        disks,
                         nowMs,
                         leaseEndMs,
                         List.of()));
@@ -218,7 +218,7 @@ class ReplayedPartitionTest {
                     Topics.SHARD_EVENTS,
                     new ShardStored(
                             new ShardId(chunk, i),
-                            nodes.get(i),
+                            disks.get(i),
                             40,
                             Bytes.copyOf(new byte[32]),
                             nowMs));

@@ -10,7 +10,7 @@ import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
@@ -186,18 +186,18 @@ class PointInTimeRestoreTest {
     }
 
     /**
-     * One key is erased before the restore starts, and the other after the restore has read its old
+     * One key is purged before the restore starts, and the other after the restore has read its old
      * version.
      */
     @Test
-    void erasedObjectsAreNotRestored() {
+    void purgedObjectsAreNotRestored() {
         BucketRow bucket = bucket();
         commit("altered", 1);
         commit("gone", 2);
         long restoreMs = placement.nowMs();
         commit("altered", 3);
         delete("gone");
-        erase("altered");
+        purge("altered");
         commit("altered", 4);
         List<RestoreStep> steps =
                 run(
@@ -205,7 +205,7 @@ class PointInTimeRestoreTest {
                         bucket,
                         restoreMs,
                         () -> {
-                            erase("gone");
+                            purge("gone");
                             return UUID.randomUUID();
                         });
         assertThat(steps).extracting(RestoreStep::outcome).containsOnly(Outcome.IMPOSSIBLE);
@@ -214,13 +214,13 @@ class PointInTimeRestoreTest {
                 .hasSize(2)
                 .allMatch(d -> d.contains("purged"));
         assertThat(contents("").keySet()).containsExactly("altered");
-        assertThat(metadata.findAsOf(Given.BUCKET, "gone", restoreMs).erasedMs()).isPositive();
+        assertThat(metadata.findAsOf(Given.BUCKET, "gone", restoreMs).purgedMs()).isPositive();
     }
 
-    private void erase(String key) {
+    private void purge(String key) {
         var _ =
                 metadata.execute(
-                        new EraseObject(
+                        new PurgeObject(
                                 Given.command(++number),
                                 Given.BUCKET,
                                 key,

@@ -23,14 +23,14 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.disk.DiskCommand.DeleteShards;
+import io.cyxcloud.events.disk.DiskEvent.DiskJoined;
+import io.cyxcloud.events.disk.DiskEvent.DiskSuspected;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.NodeCommand.DeleteShards;
-import io.cyxcloud.events.node.NodeEvent.NodeJoined;
-import io.cyxcloud.events.node.NodeEvent.NodeSuspected;
 import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.notification.EventType;
 import io.cyxcloud.events.notification.NotificationRule;
@@ -55,9 +55,9 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
@@ -344,7 +344,7 @@ class PlacementTopologyTest {
     void chunksJoinPlacementsAndAcknowledgements() {
         ChunkId chunk = new ChunkId(new StreamId(Given.id(5)), 0);
         byte[] key = RecordKeys.ofStream(chunk.stream());
-        List<NodeId> nodes = IntStream.range(0, 6).mapToObj(i -> new NodeId("n" + i)).toList();
+        List<DiskId> disks = IntStream.range(0, 6).mapToObj(i -> new DiskId("n" + i)).toList();
         pipe(
                 Topics.PLACEMENTS,
                 key,
@@ -355,7 +355,7 @@ class PlacementTopologyTest {
                         1,
                         400,
                         100,
-                        nodes,
+                        disks,
                         1,
                         0,
                         List.of()));
@@ -363,7 +363,7 @@ class PlacementTopologyTest {
             pipe(
                     Topics.SHARD_EVENTS,
                     key,
-                    new ShardStored(new ShardId(chunk, i), nodes.get(i), 100, Bytes.EMPTY, 2));
+                    new ShardStored(new ShardId(chunk, i), disks.get(i), 100, Bytes.EMPTY, 2));
         }
         assertThat(served.chunk(0).open().applied()).isZero();
         assertThat(served.chunk(0).chunks(chunk.stream(), 0, 10))
@@ -375,14 +375,14 @@ class PlacementTopologyTest {
     }
 
     @Test
-    void paginatesShardsOfANode() {
-        NodeId node = new NodeId("n1");
+    void paginatesShardsOfADisk() {
+        DiskId disk = new DiskId("n1");
         List<StreamId> streams = List.of(new StreamId(Given.id(5)), new StreamId(Given.id(6)));
         for (StreamId stream : streams) {
             for (int index = 0; index < 2; index++) {
                 ChunkId chunk = new ChunkId(stream, index);
-                List<NodeId> nodes =
-                        IntStream.range(0, 6).mapToObj(i -> new NodeId("n" + i)).toList();
+                List<DiskId> disks =
+                        IntStream.range(0, 6).mapToObj(i -> new DiskId("n" + i)).toList();
                 pipe(
                         Topics.PLACEMENTS,
                         RecordKeys.ofStream(stream),
@@ -393,25 +393,25 @@ class PlacementTopologyTest {
                                 1,
                                 400,
                                 100,
-                                nodes,
+                                disks,
                                 1,
                                 0,
                                 List.of()));
             }
         }
         pipeShardEvent(
-                new ShardStored(new ShardId(new ChunkId(streams.get(0), 0), 1), node, 100, H, 2));
+                new ShardStored(new ShardId(new ChunkId(streams.get(0), 0), 1), disk, 100, H, 2));
         ShardId stray = new ShardId(new ChunkId(new StreamId(Given.id(7)), 3), 4);
-        pipeShardEvent(new ShardStored(stray, node, 100, H, 2));
+        pipeShardEvent(new ShardStored(stray, disk, 100, H, 2));
         pipeShardEvent(
-                new ShardMissing(new ShardId(new ChunkId(streams.get(1), 1), 1), node, "t", 2));
+                new ShardMissing(new ShardId(new ChunkId(streams.get(1), 1), 1), disk, "t", 2));
         assertThat(served.chunk(0).shardEvents().applied()).isEqualTo(2);
 
         QueryService queries = queryService(Map.of(Topics.PLACEMENTS, 4L, Topics.SHARD_EVENTS, 3L));
         List<HeldShard> held = new ArrayList<>();
         @Nullable ChunkId from = null;
         do {
-            FindHeldShards find = new FindHeldShards(0, node, from, 2);
+            FindHeldShards find = new FindHeldShards(0, disk, from, 2);
             HeldShardsResponse page =
                     (HeldShardsResponse) queries.query(find, Duration.ofSeconds(5));
             assertThat(page.shards()).hasSizeLessThanOrEqualTo(2);
@@ -427,7 +427,7 @@ class PlacementTopologyTest {
                         held(stray.chunk().stream(), 3, 4, ShardState.STORED, 0));
 
         QueryService behind = queryService(Map.of(Topics.PLACEMENTS, 4L, Topics.SHARD_EVENTS, 4L));
-        assertThat(behind.query(new FindHeldShards(0, node, null, 2), Duration.ofMillis(50)))
+        assertThat(behind.query(new FindHeldShards(0, disk, null, 2), Duration.ofMillis(50)))
                 .as("an acknowledgement in the log that is not folded yet")
                 .isInstanceOf(UnavailableResponse.class);
     }
@@ -488,7 +488,7 @@ class PlacementTopologyTest {
 
     private void place(long number, long leaseEndMs) {
         ChunkId chunk = new ChunkId(new StreamId(Given.id(number)), 0);
-        List<NodeId> nodes = IntStream.range(0, 6).mapToObj(i -> new NodeId("n" + i)).toList();
+        List<DiskId> disks = IntStream.range(0, 6).mapToObj(i -> new DiskId("n" + i)).toList();
         pipe(
                 Topics.PLACEMENTS,
                 RecordKeys.ofStream(chunk.stream()),
@@ -499,7 +499,7 @@ class PlacementTopologyTest {
                         1,
                         400,
                         100,
-                        nodes,
+                        disks,
                         T0,
                         leaseEndMs,
                         List.of()));
@@ -530,7 +530,7 @@ class PlacementTopologyTest {
         long before = clockMs;
         clockMs = T0 + 1_000_000; // keeps the wall clock almost still
         advanceTo(T0 + 900_000);
-        assertThat(read(Topics.NODE_COMMANDS)).isEmpty();
+        assertThat(read(Topics.DISK_COMMANDS)).isEmpty();
         clockMs = before + 1_000;
         advanceTo(T0 + 900_001);
         assertThat(deleted()).contains(new StreamId(Given.id(1)));
@@ -542,13 +542,13 @@ class PlacementTopologyTest {
         pipe(
                 Topics.SHARD_EVENTS,
                 RecordKeys.ofStream(chunk.stream()),
-                new ShardStored(new ShardId(chunk, 0), new NodeId("n0"), 100, Bytes.EMPTY, 0));
+                new ShardStored(new ShardId(chunk, 0), new DiskId("n0"), 100, Bytes.EMPTY, 0));
         advanceTo(T0 + 5_000);
-        assertThat(read(Topics.NODE_COMMANDS)).isEmpty();
+        assertThat(read(Topics.DISK_COMMANDS)).isEmpty();
         place(4, T0 + 30_000);
         commitStream(4, "k", T0 + 30_000);
         advanceTo(T0 + 60_000);
-        assertThat(read(Topics.NODE_COMMANDS)).isEmpty();
+        assertThat(read(Topics.DISK_COMMANDS)).isEmpty();
     }
 
     @Test
@@ -559,11 +559,11 @@ class PlacementTopologyTest {
         commitStream(2, "k", T0 + 30_000);
         place(3, T0 + 30_000);
         advanceTo(T0 + 9_000);
-        assertThat(read(Topics.NODE_COMMANDS)).isEmpty();
+        assertThat(read(Topics.DISK_COMMANDS)).isEmpty();
         advanceTo(T0 + 11_000);
         assertThat(deleted()).containsOnly(new StreamId(Given.id(1))).hasSize(6);
         advanceTo(T0 + 29_000);
-        var _ = read(Topics.NODE_COMMANDS); // discards the repeated delete commands
+        var _ = read(Topics.DISK_COMMANDS); // discards the repeated delete commands
         advanceTo(T0 + 31_000);
         assertThat(deleted()).contains(new StreamId(Given.id(3)));
         assertThat(served.chunk(0).chunks(new StreamId(Given.id(2)), 0, 10)).hasSize(1);
@@ -592,24 +592,24 @@ class PlacementTopologyTest {
     }
 
     private List<StreamId> deleted() {
-        return read(Topics.NODE_COMMANDS).stream()
+        return read(Topics.DISK_COMMANDS).stream()
                 .flatMap(command -> ((DeleteShards) command).shards().stream())
                 .map(shard -> shard.chunk().stream())
                 .toList();
     }
 
     @Test
-    void chunkHealthFollowsNodeLiveness() {
+    void chunkHealthFollowsDiskLiveness() {
         sendHeartbeats();
         ChunkId chunk = new ChunkId(new StreamId(Given.id(5)), 0);
         byte[] key = RecordKeys.ofStream(chunk.stream());
         place(5, T0 + 30_000);
         for (int i = 0; i < 6; i++) {
-            NodeId node = new NodeId("n" + i);
+            DiskId disk = new DiskId("n" + i);
             pipe(
                     Topics.SHARD_EVENTS,
                     key,
-                    new ShardStored(new ShardId(chunk, i), node, 100, Bytes.EMPTY, 2));
+                    new ShardStored(new ShardId(chunk, i), disk, 100, Bytes.EMPTY, 2));
         }
         for (int i = 0; i < 40; i++) {
             driver.advanceWallClockTime(Duration.ofMillis(250));
@@ -634,25 +634,25 @@ class PlacementTopologyTest {
     @Test
     void derivesClusterMapFromHeartbeatsAndTime() {
         sendHeartbeats();
-        assertThat(read(Topics.NODE_EVENTS)).hasSize(2).allMatch(NodeJoined.class::isInstance);
+        assertThat(read(Topics.DISK_EVENTS)).hasSize(2).allMatch(DiskJoined.class::isInstance);
         List<ClusterMap> maps = read(Topics.CLUSTER_MAP);
         assertThat(maps.getLast().epoch()).isEqualTo(2);
         for (int i = 0; i < 24; i++) {
             driver.advanceWallClockTime(Duration.ofMillis(250));
         }
-        assertThat(read(Topics.NODE_EVENTS)).hasSize(2).allMatch(NodeSuspected.class::isInstance);
+        assertThat(read(Topics.DISK_EVENTS)).hasSize(2).allMatch(DiskSuspected.class::isInstance);
     }
 
-    /** Sends one heartbeat from each of two nodes. */
+    /** Sends one heartbeat from each of two disks. */
     private void sendHeartbeats() {
         for (int i = 0; i < 2; i++) {
             pipe(
                     Topics.HEARTBEATS,
                     RecordKeys.ofText("n" + i),
                     new Heartbeat(
-                            new NodeId("n" + i),
-                            new NodeLocation("dc", "r"),
-                            new NodeEndpoint("localhost", 9000 + i),
+                            new DiskId("n" + i),
+                            new DiskLocation("dc", "r"),
+                            new DiskEndpoint("localhost", 9000 + i),
                             100,
                             0,
                             0,

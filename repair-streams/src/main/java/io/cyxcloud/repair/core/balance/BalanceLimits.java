@@ -3,11 +3,11 @@ package io.cyxcloud.repair.core.balance;
 /**
  * Thresholds and rate limits of rebalancing.
  *
- * @param skewBegin rebalancing starts when a node's utilization differs from the cluster's by more
+ * @param skewBegin rebalancing starts when a disk's utilization differs from the cluster's by more
  *     than this; 0 to 1
- * @param skewEnd rebalancing stops when no node differs by more than this, which is below {@code
- *     skewBegin} for hysteresis; also the minimum difference between the two nodes of a move
- * @param bytesPerHour bytes that one node sends plus receives per hour
+ * @param skewEnd rebalancing stops when no disk differs by more than this, which is below {@code
+ *     skewBegin} for hysteresis; also the minimum difference between the two disks of a move
+ * @param bytesPerHour bytes that one disk sends plus receives per hour
  * @param linkBytesPerHour bytes that one datacenter sends to plus receives from others per hour
  */
 public record BalanceLimits(

@@ -2,8 +2,8 @@ package io.cyxcloud.repair.core.balance;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.FailureDomain;
-import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.SpreadLimits;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.repair.core.RepairCluster;
@@ -17,19 +17,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The distribution of a fully redundant chunk's shards over nodes. Immutable. */
+/** The distribution of a fully redundant chunk's shards over disks. Immutable. */
 final class ChunkSpread {
-    private final Map<Integer, NodeInfo> nodes;
+    private final Map<Integer, DiskInfo> disks;
     private final boolean hasSpares;
     private final StorageClass rules;
     private final SpreadLimits limits;
 
     private ChunkSpread(
-            Map<Integer, NodeInfo> nodes,
+            Map<Integer, DiskInfo> disks,
             boolean hasSpares,
             StorageClass rules,
             SpreadLimits limits) {
-        this.nodes = nodes;
+        this.disks = disks;
         this.hasSpares = hasSpares;
         this.rules = rules;
         this.limits = limits;
@@ -45,37 +45,37 @@ final class ChunkSpread {
         if (chunk.health().availableCount() < total || !chunk.health().draining().isEmpty()) {
             return Optional.empty();
         }
-        Map<Integer, List<NodeInfo>> copies = new TreeMap<>();
+        Map<Integer, List<DiskInfo>> copies = new TreeMap<>();
         for (ShardLocation shard : chunk.shards()) {
             if (shard.acknowledged()) {
-                cluster.node(shard.node())
-                        .filter(node -> node.health().shardsAvailable())
-                        .ifPresent(node ->
+                cluster.disk(shard.disk())
+                        .filter(disk -> disk.health().shardsAvailable())
+                        .ifPresent(disk ->
                                 copies.computeIfAbsent(shard.index(), _ -> new ArrayList<>())
-                                        .add(node));
+                                        .add(disk));
             }
         }
         if (copies.size() < total) {
             return Optional.empty();
         }
         StorageClass rules = chunk.placementRules();
-        boolean hasSpares = copies.values().stream().anyMatch(nodes -> nodes.size() > 1);
+        boolean hasSpares = copies.values().stream().anyMatch(disks -> disks.size() > 1);
         return Optional.of(new ChunkSpread(best(copies), hasSpares, rules, cluster.limits(rules)));
     }
 
     /**
-     * Picks one copy per shard, preferring an unshared node and then the emptiest datacenter and
+     * Picks one copy per shard, preferring an unshared disk and then the emptiest datacenter and
      * host.
      */
-    private static Map<Integer, NodeInfo> best(Map<Integer, List<NodeInfo>> copies) {
-        Map<Integer, NodeInfo> chosen = new TreeMap<>();
-        Comparator<NodeInfo> order =
-                Comparator.comparingInt((NodeInfo node) ->
-                                FailureDomain.DISK.countWith(node, chosen.values()))
+    private static Map<Integer, DiskInfo> best(Map<Integer, List<DiskInfo>> copies) {
+        Map<Integer, DiskInfo> chosen = new TreeMap<>();
+        Comparator<DiskInfo> order =
+                Comparator.comparingInt((DiskInfo disk) ->
+                                FailureDomain.DISK.countWith(disk, chosen.values()))
                         .thenComparingInt(
-                                node -> FailureDomain.DATACENTER.countWith(node, chosen.values()))
+                                disk -> FailureDomain.DATACENTER.countWith(disk, chosen.values()))
                         .thenComparingInt(
-                                node -> FailureDomain.HOST.countWith(node, chosen.values()));
+                                disk -> FailureDomain.HOST.countWith(disk, chosen.values()));
         copies.entrySet().stream()
                 .sorted(Comparator.comparingInt(shard -> shard.getValue().size()))
                 .forEach(shard ->
@@ -88,35 +88,35 @@ final class ChunkSpread {
         return hasSpares;
     }
 
-    /** Returns the node of a shard in {@link #indexes}. */
-    NodeInfo node(int index) {
-        NodeInfo node = nodes.get(index);
-        if (node == null) {
+    /** Returns the disk of a shard in {@link #indexes}. */
+    DiskInfo disk(int index) {
+        DiskInfo disk = disks.get(index);
+        if (disk == null) {
             throw new IllegalArgumentException("unknown shard index " + index);
         }
-        return node;
+        return disk;
     }
 
     /** Returns the shard indexes in ascending order. */
     List<Integer> indexes() {
-        return List.copyOf(nodes.keySet());
+        return List.copyOf(disks.keySet());
     }
 
     /** Returns the shards in datacenters outside the chunk's region. */
     List<Integer> outsideRegion() {
-        return nodes.keySet().stream().filter(index -> !isAllowed(node(index))).toList();
+        return disks.keySet().stream().filter(index -> !isAllowed(disk(index))).toList();
     }
 
-    private boolean isAllowed(NodeInfo node) {
-        return rules.allows(node.location().datacenter());
+    private boolean isAllowed(DiskInfo disk) {
+        return rules.allows(disk.location().datacenter());
     }
 
-    /** Returns all but the first shard of each node that holds several. */
-    List<Integer> onSharedNodes() {
+    /** Returns all but the first shard of each disk that holds several. */
+    List<Integer> onSharedDisks() {
         List<Integer> found = new ArrayList<>();
-        nodes.forEach((index, node) -> {
-            if (nodes.entrySet().stream()
-                    .anyMatch(other -> other.getKey() < index && isSame(other.getValue(), node))) {
+        disks.forEach((index, disk) -> {
+            if (disks.entrySet().stream()
+                    .anyMatch(other -> other.getKey() < index && isSame(other.getValue(), disk))) {
                 found.add(index);
             }
         });
@@ -131,11 +131,11 @@ final class ChunkSpread {
         Set<Integer> crowded = new LinkedHashSet<>();
         for (FailureDomain kind :
                 List.of(FailureDomain.DATACENTER, FailureDomain.RACK, FailureDomain.HOST)) {
-            nodes.keySet().stream()
+            disks.keySet().stream()
                     .filter(index -> shardsIn(kind, index) > limits.of(kind))
                     .sorted(
                             Comparator.comparingInt((Integer index) -> -shardsIn(kind, index))
-                                    .thenComparing(index -> kind.nameOf(node(index)))
+                                    .thenComparing(index -> kind.nameOf(disk(index)))
                                     .thenComparingInt(
                                             index -> -shardsIn(FailureDomain.HOST, index)))
                     .forEach(crowded::add);
@@ -144,16 +144,16 @@ final class ChunkSpread {
     }
 
     private int shardsIn(FailureDomain kind, int index) {
-        return kind.countWith(node(index), nodes.values());
+        return kind.countWith(disk(index), disks.values());
     }
 
     /**
-     * Returns whether the shard may move to the target: the node holds no shard of the chunk, its
+     * Returns whether the shard may move to the target: the disk holds no shard of the chunk, its
      * datacenter is allowed, and all its domains are below their limits.
      */
-    boolean canPlace(int index, NodeInfo target) {
+    boolean canPlace(int index, DiskInfo target) {
         return isAllowed(target)
-                && !isSame(node(index), target)
+                && !isSame(disk(index), target)
                 && limits.admits(target, others(index));
     }
 
@@ -161,22 +161,22 @@ final class ChunkSpread {
      * Returns whether the shard would share its rack with more shards on the target than it does
      * now.
      */
-    boolean crowdsRack(int index, NodeInfo target) {
-        return othersInRack(index, target) > othersInRack(index, node(index));
+    boolean crowdsRack(int index, DiskInfo target) {
+        return othersInRack(index, target) > othersInRack(index, disk(index));
     }
 
-    int othersInRack(int index, NodeInfo place) {
+    int othersInRack(int index, DiskInfo place) {
         return FailureDomain.RACK.countWith(place, others(index));
     }
 
-    private List<NodeInfo> others(int index) {
-        return nodes.entrySet().stream()
+    private List<DiskInfo> others(int index) {
+        return disks.entrySet().stream()
                 .filter(other -> other.getKey() != index)
                 .map(Map.Entry::getValue)
                 .toList();
     }
 
-    private static boolean isSame(NodeInfo left, NodeInfo right) {
+    private static boolean isSame(DiskInfo left, DiskInfo right) {
         return left.id().equals(right.id());
     }
 }

@@ -1,8 +1,8 @@
 package io.cyxcloud.repair.core.balance;
 
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The utilization (used bytes over capacity) of the nodes that take part in rebalancing. Only
- * writable nodes take part, except those that are receiving the shards of a node they replace.
+ * The utilization (used bytes over capacity) of the disks that take part in rebalancing. Only
+ * writable disks take part, except those that are receiving the shards of a disk they replace.
  * Immutable.
  */
 public final class ClusterBalance {
@@ -28,10 +28,10 @@ public final class ClusterBalance {
         }
     }
 
-    private final Map<NodeId, Usage> usages;
+    private final Map<DiskId, Usage> usages;
     private final double clusterUtilization;
 
-    private ClusterBalance(Map<NodeId, Usage> usages) {
+    private ClusterBalance(Map<DiskId, Usage> usages) {
         this.usages = usages;
         long capacityBytes = usages.values().stream().mapToLong(Usage::capacityBytes).sum();
         long usedBytes = usages.values().stream().mapToLong(Usage::usedBytes).sum();
@@ -41,51 +41,51 @@ public final class ClusterBalance {
     /**
      * Returns a snapshot of the cluster's balance.
      *
-     * @param usedBytes usage per node; nodes without an entry do not take part
+     * @param usedBytes usage per disk; disks without an entry do not take part
      */
-    public static ClusterBalance of(ClusterMap map, Map<NodeId, Long> usedBytes) {
-        Map<NodeId, Usage> usages = new TreeMap<>();
-        Set<NodeId> successors =
-                map.nodes().stream()
-                        .flatMap(node -> Stream.ofNullable(node.successor()))
+    public static ClusterBalance of(ClusterMap map, Map<DiskId, Long> usedBytes) {
+        Map<DiskId, Usage> usages = new TreeMap<>();
+        Set<DiskId> successors =
+                map.disks().stream()
+                        .flatMap(disk -> Stream.ofNullable(disk.successor()))
                         .collect(Collectors.toSet());
-        for (NodeInfo node : map.nodes()) {
-            Long used = usedBytes.get(node.id());
-            if (node.health().acceptsShards()
-                    && !successors.contains(node.id())
-                    && node.capacityBytes() > 0
+        for (DiskInfo disk : map.disks()) {
+            Long used = usedBytes.get(disk.id());
+            if (disk.health().acceptsShards()
+                    && !successors.contains(disk.id())
+                    && disk.capacityBytes() > 0
                     && used != null) {
-                usages.put(node.id(), new Usage(Math.max(0, used), node.capacityBytes()));
+                usages.put(disk.id(), new Usage(Math.max(0, used), disk.capacityBytes()));
             }
         }
         return new ClusterBalance(usages);
     }
 
-    /** Returns the balance after a move between two participating nodes. */
-    public ClusterBalance withMove(NodeId from, NodeId to, long bytes) {
-        Map<NodeId, Usage> moved = new TreeMap<>(usages);
-        Map<NodeId, Long> changes = new HashMap<>(Map.of(from, -bytes, to, bytes));
-        moved.replaceAll((node, usage) ->
+    /** Returns the balance after a move between two participating disks. */
+    public ClusterBalance withMove(DiskId from, DiskId to, long bytes) {
+        Map<DiskId, Usage> moved = new TreeMap<>(usages);
+        Map<DiskId, Long> changes = new HashMap<>(Map.of(from, -bytes, to, bytes));
+        moved.replaceAll((disk, usage) ->
                 new Usage(
-                        Math.max(0, usage.usedBytes() + changes.getOrDefault(node, 0L)),
+                        Math.max(0, usage.usedBytes() + changes.getOrDefault(disk, 0L)),
                         usage.capacityBytes()));
         return new ClusterBalance(moved);
     }
 
-    /** Returns the combined utilization of all participating nodes, 0 to 1. */
+    /** Returns the combined utilization of all participating disks, 0 to 1. */
     public double clusterUtilization() {
         return clusterUtilization;
     }
 
-    /** Returns the utilization of each participating node, ordered by id. */
-    public Map<NodeId, Double> utilizations() {
-        Map<NodeId, Double> utilizations = new TreeMap<>();
-        usages.forEach((node, usage) -> utilizations.put(node, usage.utilization()));
+    /** Returns the utilization of each participating disk, ordered by id. */
+    public Map<DiskId, Double> utilizations() {
+        Map<DiskId, Double> utilizations = new TreeMap<>();
+        usages.forEach((disk, usage) -> utilizations.put(disk, usage.utilization()));
         return utilizations;
     }
 
     /**
-     * Returns the largest deviation of a node's utilization from the cluster's, or 0 without nodes.
+     * Returns the largest deviation of a disk's utilization from the cluster's, or 0 without disks.
      */
     public double skew() {
         return usages.values().stream()
@@ -95,41 +95,41 @@ public final class ClusterBalance {
     }
 
     /**
-     * Returns the nodes whose utilization exceeds the lowest by more than {@code difference},
+     * Returns the disks whose utilization exceeds the lowest by more than {@code difference},
      * fullest first.
      */
-    public List<NodeId> sources(double difference) {
+    public List<DiskId> sources(double difference) {
         double least = usages.values().stream().mapToDouble(Usage::utilization).min().orElse(0);
         return usages.keySet().stream()
-                .filter(node -> utilization(node) - least > difference)
+                .filter(disk -> utilization(disk) - least > difference)
                 .sorted(
-                        Comparator.comparingDouble((NodeId node) -> -utilization(node))
+                        Comparator.comparingDouble((DiskId disk) -> -utilization(disk))
                                 .thenComparing(Comparator.naturalOrder()))
                 .toList();
     }
 
-    boolean participates(NodeId node) {
-        return usages.containsKey(node);
+    boolean participates(DiskId disk) {
+        return usages.containsKey(disk);
     }
 
-    /** Returns the utilization of a participating node. */
-    double utilization(NodeId node) {
-        return usageOf(node).utilization();
+    /** Returns the utilization of a participating disk. */
+    double utilization(DiskId disk) {
+        return usageOf(disk).utilization();
     }
 
     /**
      * Returns whether the source is fuller than the target by more than {@code difference}, and is
      * no emptier after the move. Such a move is never worth reversing.
      */
-    boolean improvesBalance(NodeId from, NodeId to, long bytes, double difference) {
+    boolean improvesBalance(DiskId from, DiskId to, long bytes, double difference) {
         return utilization(from) - utilization(to) > difference
                 && usageOf(from).utilizationWith(-bytes) >= usageOf(to).utilizationWith(bytes);
     }
 
-    private Usage usageOf(NodeId node) {
-        Usage usage = usages.get(node);
+    private Usage usageOf(DiskId disk) {
+        Usage usage = usages.get(disk);
         if (usage == null) {
-            throw new IllegalArgumentException(node + " does not take part in rebalancing");
+            throw new IllegalArgumentException(disk + " does not take part in rebalancing");
         }
         return usage;
     }

@@ -2,7 +2,7 @@ package io.cyxcloud.repair.core.balance;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.placement.api.row.ShardMove;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -11,24 +11,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tracks ordered moves that are not known to have ended, oldest first. Node usage reports do not
+ * Tracks ordered moves that are not known to have ended, oldest first. Disk usage reports do not
  * reflect them yet. Not thread-safe; the caller supplies the time.
  */
 public final class InFlightMoves {
-    /** A few seconds of work for 100 nodes. More moves would only queue up. */
+    /** A few seconds of work for 100 disks. More moves would only queue up. */
     static final int COUNT_MAX = 256;
 
     /** Interval between checks of a move, which matches the heartbeat interval. */
     static final long CHECK_INTERVAL_MS = 1_000;
 
-    /** A copy takes seconds, so a move this old is waiting for a node that accepts no shards. */
+    /** A copy takes seconds, so a move this old is waiting for a disk that accepts no shards. */
     public static final long TIMEOUT_MS = 600_000;
 
     /** The result of checking a move. */
     public enum Progress {
         /** The move is still in flight. */
         IN_FLIGHT,
-        /** The move has ended, and the nodes' next reports will reflect it. */
+        /** The move has ended, and the disks' next reports will reflect it. */
         ENDED,
         /** The move took too long, and the shard should stay on its source. */
         TIMED_OUT
@@ -90,9 +90,9 @@ public final class InFlightMoves {
         return Progress.IN_FLIGHT;
     }
 
-    /** Returns the reported usage per node, adjusted for the in-flight moves. */
-    public Map<NodeId, Long> projectedUsage(Map<NodeId, Long> usedBytes) {
-        Map<NodeId, Long> projected = new HashMap<>(usedBytes);
+    /** Returns the reported usage per disk, adjusted for the in-flight moves. */
+    public Map<DiskId, Long> projectedUsage(Map<DiskId, Long> usedBytes) {
+        Map<DiskId, Long> projected = new HashMap<>(usedBytes);
         for (TrackedMove tracked : moves.values()) {
             projected.computeIfPresent(tracked.move().from(), (_, used) -> used - tracked.bytes());
             projected.computeIfPresent(tracked.move().to(), (_, used) -> used + tracked.bytes());
@@ -104,11 +104,11 @@ public final class InFlightMoves {
         moves.clear();
     }
 
-    /** Returns whether the source node no longer holds the shard. */
+    /** Returns whether the source disk no longer holds the shard. */
     public static boolean isDone(ShardMove move, ChunkLocation location) {
         return location.shards().stream()
                 .filter(shard -> shard.index() == move.index() && shard.acknowledged())
-                .noneMatch(shard -> shard.node().equals(move.from()));
+                .noneMatch(shard -> shard.disk().equals(move.from()));
     }
 
     private TrackedMove tracked(ChunkId chunk) {

@@ -1,21 +1,21 @@
 package io.cyxcloud.repair.core.balance;
 
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Token buckets that hold each node and each datacenter link to its hourly move budget. A bucket
+ * Token buckets that hold each disk and each datacenter link to its hourly move budget. A bucket
  * refills steadily and holds half a second of budget, so a rebalancer that steps five times per
  * second loses none, and readers do not notice the start of a move. A move is allowed while any
  * tokens remain, and its overdraft is repaid before the next move. Not thread-safe; the caller
  * supplies the time.
  */
 public final class MoveRateLimiter {
-    /** The burst allowed to an idle node, as a duration of its budget. */
+    /** The burst allowed to an idle disk, as a duration of its budget. */
     private static final long BURST_MS = 500;
 
     /** Tracks per key the bytes consumed and not yet refilled. */
@@ -49,18 +49,18 @@ public final class MoveRateLimiter {
         }
     }
 
-    private final TokenBuckets<NodeId> nodes;
+    private final TokenBuckets<DiskId> disks;
     private final TokenBuckets<String> links;
     private long nowMs;
 
     /**
      * Creates a limiter with full buckets, at time 0.
      *
-     * @param bytesPerHour limit per node
+     * @param bytesPerHour limit per disk
      * @param linkBytesPerHour limit per datacenter, inbound plus outbound
      */
     public MoveRateLimiter(long bytesPerHour, long linkBytesPerHour) {
-        this.nodes = new TokenBuckets<>(bytesPerHour);
+        this.disks = new TokenBuckets<>(bytesPerHour);
         this.links = new TokenBuckets<>(linkBytesPerHour);
     }
 
@@ -72,17 +72,17 @@ public final class MoveRateLimiter {
     public void advance(long toMs, BackgroundThrottle throttle) {
         long ms = Math.max(0, toMs - nowMs);
         nowMs = toMs;
-        nodes.advance(ms, throttle::of);
+        disks.advance(ms, throttle::of);
         links.advance(ms, _ -> throttle.ofCluster());
     }
 
-    /** Returns whether the node may send or receive a shard now. */
-    public boolean permits(NodeId node) {
-        return nodes.permits(node);
+    /** Returns whether the disk may send or receive a shard now. */
+    public boolean permits(DiskId disk) {
+        return disks.permits(disk);
     }
 
-    /** Returns whether a shard may move between the two nodes now. */
-    boolean permits(NodeInfo from, NodeInfo to) {
+    /** Returns whether a shard may move between the two disks now. */
+    boolean permits(DiskInfo from, DiskInfo to) {
         String sourceDatacenter = from.location().datacenter();
         String targetDatacenter = to.location().datacenter();
         return permits(from.id())
@@ -91,10 +91,10 @@ public final class MoveRateLimiter {
                         || (links.permits(sourceDatacenter) && links.permits(targetDatacenter)));
     }
 
-    /** Charges a move to both nodes and, if it crosses datacenters, to both links. */
-    public void consume(NodeInfo from, NodeInfo to, long bytes) {
-        nodes.consume(from.id(), bytes);
-        nodes.consume(to.id(), bytes);
+    /** Charges a move to both disks and, if it crosses datacenters, to both links. */
+    public void consume(DiskInfo from, DiskInfo to, long bytes) {
+        disks.consume(from.id(), bytes);
+        disks.consume(to.id(), bytes);
         String sourceDatacenter = from.location().datacenter();
         String targetDatacenter = to.location().datacenter();
         if (!sourceDatacenter.equals(targetDatacenter)) {
@@ -103,9 +103,9 @@ public final class MoveRateLimiter {
         }
     }
 
-    /** Empties the buckets of a node whose recent moves are unknown. */
-    public void consumeBurst(NodeInfo node) {
-        nodes.consumeBurst(node.id());
-        links.consumeBurst(node.location().datacenter());
+    /** Empties the buckets of a disk whose recent moves are unknown. */
+    public void consumeBurst(DiskInfo disk) {
+        disks.consumeBurst(disk.id());
+        links.consumeBurst(disk.location().datacenter());
     }
 }

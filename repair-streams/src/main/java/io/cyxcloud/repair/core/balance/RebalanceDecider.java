@@ -1,8 +1,8 @@
 package io.cyxcloud.repair.core.balance;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.repair.core.RepairCluster;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Move;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Reason;
@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  * a chain of checks, and the first check that applies decides.
  *
  * <p>Placement rule violations are fixed first, regardless of skew. To reduce skew, a shard moves
- * from the fullest node to the emptiest eligible one. The two must differ by more than the stop
+ * from the fullest disk to the emptiest eligible one. The two must differ by more than the stop
  * threshold, and the source must not end up emptier than the target, which prevents oscillation.
  */
 public final class RebalanceDecider {
@@ -27,7 +27,7 @@ public final class RebalanceDecider {
     /**
      * Returns the next action for the chunk.
      *
-     * @param balance node utilization, with in-flight moves counted at their targets
+     * @param balance disk utilization, with in-flight moves counted at their targets
      * @param isSkewed whether moves to reduce skew are enabled
      */
     public static RebalanceDecision decide(
@@ -50,9 +50,9 @@ public final class RebalanceDecider {
         if (!outside.isEmpty()) {
             return search.fixViolation(outside, Reason.OUTSIDE_REGION);
         }
-        List<Integer> shared = spread.onSharedNodes();
+        List<Integer> shared = spread.onSharedDisks();
         if (!shared.isEmpty()) {
-            return search.fixViolation(shared, Reason.SHARED_NODE);
+            return search.fixViolation(shared, Reason.SHARED_DISK);
         }
         List<Integer> crowded = spread.inCrowdedDomains();
         if (!crowded.isEmpty()) {
@@ -74,8 +74,8 @@ public final class RebalanceDecider {
         RebalanceDecision fixViolation(List<Integer> indexes, Reason reason) {
             List<Integer> movable =
                     indexes.stream()
-                            .filter(index -> spread.node(index).health().isResponsive())
-                            .filter(index -> !spread.node(index).isDraining())
+                            .filter(index -> spread.disk(index).health().isResponsive())
+                            .filter(index -> !spread.disk(index).isDraining())
                             .toList();
             return first(
                     movable,
@@ -85,39 +85,39 @@ public final class RebalanceDecider {
                                     index,
                                     _ -> true,
                                     Comparator.comparingInt(
-                                            node -> spread.othersInRack(index, node))));
+                                            disk -> spread.othersInRack(index, disk))));
         }
 
         RebalanceDecision reduceSkew(double difference) {
             List<Integer> fullestFirst =
                     spread.indexes().stream()
-                            .filter(index -> balance.participates(spread.node(index).id()))
+                            .filter(index -> balance.participates(spread.disk(index).id()))
                             .sorted(
                                     Comparator.comparingDouble((Integer index) ->
-                                            -balance.utilization(spread.node(index).id())))
+                                            -balance.utilization(spread.disk(index).id())))
                             .toList();
             return first(fullestFirst, Reason.SKEW, index -> emptierTarget(index, difference));
         }
 
-        private Optional<NodeInfo> emptierTarget(int index, double difference) {
-            NodeId from = spread.node(index).id();
+        private Optional<DiskInfo> emptierTarget(int index, double difference) {
+            DiskId from = spread.disk(index).id();
             return target(
                     index,
-                    node ->
-                            balance.improvesBalance(from, node.id(), shardBytes, difference)
-                                    && !spread.crowdsRack(index, node),
-                    Comparator.comparingDouble(node -> balance.utilization(node.id())));
+                    disk ->
+                            balance.improvesBalance(from, disk.id(), shardBytes, difference)
+                                    && !spread.crowdsRack(index, disk),
+                    Comparator.comparingDouble(disk -> balance.utilization(disk.id())));
         }
 
         private interface Targets {
-            Optional<NodeInfo> of(int index);
+            Optional<DiskInfo> of(int index);
         }
 
         private RebalanceDecision first(List<Integer> indexes, Reason reason, Targets targets) {
             boolean isAnyMove = false;
             for (int index : indexes) {
-                NodeInfo from = spread.node(index);
-                Optional<NodeInfo> to = targets.of(index);
+                DiskInfo from = spread.disk(index);
+                Optional<DiskInfo> to = targets.of(index);
                 isAnyMove |= to.isPresent();
                 if (to.isPresent() && rateLimiter.permits(from, to.get())) {
                     return new Move(index, from.id(), to.get().id(), reason);
@@ -126,19 +126,19 @@ public final class RebalanceDecider {
             return new Stay(isAnyMove ? StayReason.BUDGET : StayReason.NO_TARGET);
         }
 
-        /** Returns the best target, preferring nodes that the rate limiter permits. */
-        private Optional<NodeInfo> target(
-                int index, Predicate<NodeInfo> good, Comparator<NodeInfo> order) {
-            return cluster.writableNodes()
-                    .filter(node -> balance.participates(node.id()))
-                    .filter(node -> spread.canPlace(index, node))
+        /** Returns the best target, preferring disks that the rate limiter permits. */
+        private Optional<DiskInfo> target(
+                int index, Predicate<DiskInfo> good, Comparator<DiskInfo> order) {
+            return cluster.writableDisks()
+                    .filter(disk -> balance.participates(disk.id()))
+                    .filter(disk -> spread.canPlace(index, disk))
                     .filter(good)
                     .min(
-                            Comparator.comparing((NodeInfo node) ->
-                                            !rateLimiter.permits(spread.node(index), node))
+                            Comparator.comparing((DiskInfo disk) ->
+                                            !rateLimiter.permits(spread.disk(index), disk))
                                     .thenComparing(order)
-                                    .thenComparingDouble(node -> balance.utilization(node.id()))
-                                    .thenComparing(NodeInfo::id));
+                                    .thenComparingDouble(disk -> balance.utilization(disk.id()))
+                                    .thenComparing(DiskInfo::id));
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.cyxcloud.repair.core.balance;
 
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 
 /** The next rebalancing action for a chunk. */
 public sealed interface RebalanceDecision {
-    /** Move a shard to another node. */
-    record Move(int index, NodeId from, NodeId to, Reason reason) implements RebalanceDecision {}
+    /** Move a shard to another disk. */
+    record Move(int index, DiskId from, DiskId to, Reason reason) implements RebalanceDecision {}
 
     /** Move nothing for now. */
     record Stay(StayReason reason) implements RebalanceDecision {}
@@ -14,11 +14,11 @@ public sealed interface RebalanceDecision {
     enum Reason {
         /** The shard is outside the region to which its bucket is bound. */
         OUTSIDE_REGION("it was outside of its bucket's region"),
-        /** Losing one node would lose two shards. */
-        SHARED_NODE("two shards were on one disk"),
+        /** Losing one disk would lose two shards. */
+        SHARED_DISK("two shards were on one disk"),
         /** Losing one datacenter would lose more shards than the class allows. */
         CROWDED_DOMAIN("too many shards were in one datacenter, rack or machine"),
-        /** The node is fuller than others. */
+        /** The disk is fuller than others. */
         SKEW("to balance the disks");
 
         private final String text;
@@ -44,9 +44,9 @@ public sealed interface RebalanceDecision {
         UNSETTLED,
         /** The chunk satisfies its placement rules and no move is needed. */
         IN_PLACE,
-        /** The chunk violates a rule or a node is too full, but no other node is eligible. */
+        /** The chunk violates a rule or a disk is too full, but no other disk is eligible. */
         NO_TARGET,
-        /** The nodes have reached their rate limit. */
+        /** The disks have reached their rate limit. */
         BUDGET
     }
 }

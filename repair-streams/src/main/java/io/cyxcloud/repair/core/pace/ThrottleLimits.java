@@ -5,17 +5,17 @@ package io.cyxcloud.repair.core.pace;
  *
  * @param floor fraction of the budget that is available at any read latency; above 0 and at most 1
  * @param clusterRise tolerated cluster-wide rise of read latency over its baseline; 0.15 means 15 %
- * @param nodeRise tolerated rise on a single node, which has fewer samples
+ * @param diskRise tolerated rise on a single disk, which has fewer samples
  */
-public record ThrottleLimits(double floor, double clusterRise, double nodeRise) {
+public record ThrottleLimits(double floor, double clusterRise, double diskRise) {
     /**
-     * With a floor of one eighth, rebuilding a lost node takes hours instead of one hour, but not
+     * With a floor of one eighth, rebuilding a lost disk takes hours instead of one hour, but not
      * days.
      */
     public static final ThrottleLimits DEFAULT = of(0.125);
 
     public ThrottleLimits {
-        if (!(floor > 0 && floor <= 1) || !(clusterRise > 0) || !(nodeRise > 0)) {
+        if (!(floor > 0 && floor <= 1) || !(clusterRise > 0) || !(diskRise > 0)) {
             throw new IllegalArgumentException(
                     "expected a floor in (0, 1] and positive latency rises: " + this);
         }

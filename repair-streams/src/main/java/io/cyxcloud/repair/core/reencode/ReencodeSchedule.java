@@ -1,10 +1,10 @@
 package io.cyxcloud.repair.core.reencode;
 
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.placement.selection.core.StandardClass;
 import java.util.HashMap;
@@ -37,7 +37,7 @@ public final class ReencodeSchedule {
     private static final List<Long> CONFIRMATION_DELAYS_MS =
             List.of(60_000L, 3_600_000L, 86_400_000L);
 
-    private record Members(Map<NodeId, NodeLocation> locations, RedundancyScheme scheme) {}
+    private record Members(Map<DiskId, DiskLocation> locations, RedundancyScheme scheme) {}
 
     private final long afterMs;
     private long epoch = -1;
@@ -59,11 +59,11 @@ public final class ReencodeSchedule {
             return false;
         }
         epoch = map.epoch();
-        List<NodeInfo> nodes = StandardClass.members(map);
-        Map<NodeId, NodeLocation> locations = new HashMap<>();
-        nodes.forEach(node -> locations.put(node.id(), node.location()));
+        List<DiskInfo> disks = StandardClass.members(map);
+        Map<DiskId, DiskLocation> locations = new HashMap<>();
+        disks.forEach(disk -> locations.put(disk.id(), disk.location()));
         var current = new Members(locations, StandardClass.of(map).scheme());
-        boolean up = !nodes.isEmpty() && nodes.stream().allMatch(ReencodeSchedule::isUp);
+        boolean up = !disks.isEmpty() && disks.stream().allMatch(ReencodeSchedule::isUp);
         boolean isChanged = !current.equals(members);
         boolean isDisturbed = isChanged || up != allUp;
         if (isChanged) {
@@ -98,8 +98,8 @@ public final class ReencodeSchedule {
         confirmationCount = outcome == Outcome.NOTHING_LEFT ? confirmationCount + 1 : 0;
     }
 
-    /** A full node counts as up, because re-encoding is what frees its space after growth. */
-    private static boolean isUp(NodeInfo node) {
-        return node.health().isResponsive() && node.health() != NodeHealth.MAINTENANCE;
+    /** A full disk counts as up, because re-encoding is what frees its space after growth. */
+    private static boolean isUp(DiskInfo disk) {
+        return disk.health().isResponsive() && disk.health() != DiskHealth.MAINTENANCE;
     }
 }

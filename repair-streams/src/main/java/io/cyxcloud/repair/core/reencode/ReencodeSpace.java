@@ -1,9 +1,9 @@
 package io.cyxcloud.repair.core.reencode;
 
-import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.StorageClass;
 import java.util.Map;
 import java.util.Optional;
@@ -16,31 +16,31 @@ public final class ReencodeSpace {
     private ReencodeSpace() {}
 
     /**
-     * Returns a node that a shard of every chunk might bring within 2%, or 4 GiB, of being full.
-     * Nodes that are full already are left out, as they are by any write.
+     * Returns a disk that a shard of every chunk might bring within 2%, or 4 GiB, of being full.
+     * Disks that are full already are left out, as they are by any write.
      *
-     * @param heartbeats the latest heartbeat of each node; a node without one has no space
+     * @param heartbeats the latest heartbeat of each disk; a disk without one has no space
      * @param dataBytes the size of the chunks without parity
      */
-    public static Optional<NodeId> tightNode(
+    public static Optional<DiskId> tightDisk(
             ClusterMap map,
-            Map<NodeId, Heartbeat> heartbeats,
+            Map<DiskId, Heartbeat> heartbeats,
             StorageClass target,
             long dataBytes) {
         long shardBytes = Math.ceilDiv(dataBytes, target.scheme().dataShards());
-        return map.nodes().stream()
-                .filter(node -> node.health().acceptsShards())
-                .filter(node -> target.allows(node.location().datacenter()))
-                .map(NodeInfo::id)
-                .filter(node -> {
-                    Heartbeat last = heartbeats.get(node);
+        return map.disks().stream()
+                .filter(disk -> disk.health().acceptsShards())
+                .filter(disk -> target.allows(disk.location().datacenter()))
+                .map(DiskInfo::id)
+                .filter(disk -> {
+                    Heartbeat last = heartbeats.get(disk);
                     return last == null || spareBytes(last) < shardBytes;
                 })
                 .findFirst();
     }
 
-    private static long spareBytes(Heartbeat node) {
-        long reserveBytes = Math.min(node.usableBytes() / RESERVE_DIVISOR, RESERVE_BYTES_MAX);
-        return node.usableBytes() - node.usedBytes() - reserveBytes;
+    private static long spareBytes(Heartbeat disk) {
+        long reserveBytes = Math.min(disk.usableBytes() / RESERVE_DIVISOR, RESERVE_BYTES_MAX);
+        return disk.usableBytes() - disk.usedBytes() - reserveBytes;
     }
 }

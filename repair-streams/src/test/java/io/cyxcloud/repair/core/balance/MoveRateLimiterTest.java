@@ -2,38 +2,38 @@ package io.cyxcloud.repair.core.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 import io.cyxcloud.testkit.Seeds;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class MoveRateLimiterTest {
-    private static final NodeId NODE = new NodeId("n1");
-    private static final NodeInfo SOURCE = node(NODE);
-    private static final NodeInfo TARGET = node(new NodeId("n3"));
+    private static final DiskId DISK = new DiskId("n1");
+    private static final DiskInfo SOURCE = disk(DISK);
+    private static final DiskInfo TARGET = disk(new DiskId("n3"));
     private static final int HOUR_S = 3_600;
     private static final int STEPS_PER_SECOND = 5;
     private static final long BYTES_PER_HOUR = 10_000_000_000L;
 
-    private static NodeInfo node(NodeId id) {
-        return new NodeInfo(
+    private static DiskInfo disk(DiskId id) {
+        return new DiskInfo(
                 id,
-                new NodeLocation("dc1", "r1"),
-                new NodeEndpoint("localhost", 1),
+                new DiskLocation("dc1", "r1"),
+                new DiskEndpoint("localhost", 1),
                 1,
-                NodeHealth.HEALTHY);
+                DiskHealth.HEALTHY);
     }
 
     /**
      * Checks every one-hour window of five hours, at one-minute offsets, with random shard sizes.
      */
     @Test
-    void busyNodeStaysWithinTenPercentOfItsRateLimit() {
+    void busyDiskStaysWithinTenPercentOfItsRateLimit() {
         long seed = Seeds.next();
         Random random = new Random(seed);
         MoveRateLimiter rateLimiter = new MoveRateLimiter(BYTES_PER_HOUR, BYTES_PER_HOUR);
@@ -45,7 +45,7 @@ class MoveRateLimiterTest {
             nowMs += 100 + random.nextInt(200); // steps are irregular
             rateLimiter.advance(nowMs, BackgroundThrottle.FULL);
             movedBytes[step + 1] = movedBytes[step];
-            while (rateLimiter.permits(NODE)) {
+            while (rateLimiter.permits(DISK)) {
                 long bytes = 1L + random.nextInt(6 << 20);
                 rateLimiter.consume(SOURCE, TARGET, bytes);
                 movedBytes[step + 1] += bytes;
@@ -59,17 +59,17 @@ class MoveRateLimiterTest {
     }
 
     @Test
-    void idleNodeAccumulatesOnlyOneBurst() {
+    void idleDiskAccumulatesOnlyOneBurst() {
         MoveRateLimiter rateLimiter = new MoveRateLimiter(3_600_000, 3_600_000);
         rateLimiter.advance(100L * HOUR_S * 1_000, BackgroundThrottle.FULL);
         int count = 0;
-        for (; rateLimiter.permits(NODE); count++) {
+        for (; rateLimiter.permits(DISK); count++) {
             rateLimiter.consume(SOURCE, TARGET, 100);
         }
         assertThat(count).as("half a second of its budget").isEqualTo(5);
         rateLimiter.advance(100L * HOUR_S * 1_000 - 5_000, BackgroundThrottle.FULL);
-        assertThat(rateLimiter.permits(NODE)).as("a clock that goes back").isFalse();
-        assertThat(rateLimiter.permits(new NodeId("n2"))).isTrue();
+        assertThat(rateLimiter.permits(DISK)).as("a clock that goes back").isFalse();
+        assertThat(rateLimiter.permits(new DiskId("n2"))).isTrue();
     }
 
     @Test
@@ -78,8 +78,8 @@ class MoveRateLimiterTest {
         rateLimiter.advance(1, BackgroundThrottle.FULL);
         rateLimiter.consume(SOURCE, TARGET, 7_200_000);
         rateLimiter.advance(1 + 7_100_000, BackgroundThrottle.FULL);
-        assertThat(rateLimiter.permits(NODE)).isFalse();
+        assertThat(rateLimiter.permits(DISK)).isFalse();
         rateLimiter.advance(1 + 7_200_000, BackgroundThrottle.FULL);
-        assertThat(rateLimiter.permits(NODE)).isTrue();
+        assertThat(rateLimiter.permits(DISK)).isTrue();
     }
 }

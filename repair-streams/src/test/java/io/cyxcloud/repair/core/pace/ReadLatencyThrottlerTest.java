@@ -2,20 +2,20 @@ package io.cyxcloud.repair.core.pace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.testkit.Seeds;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Simulates nodes whose noisy read latency rises with the budget fraction that background work
+ * Simulates disks whose noisy read latency rises with the budget fraction that background work
  * uses.
  */
 class ReadLatencyThrottlerTest {
-    private static final int NODES = 14;
+    private static final int DISKS = 14;
     private static final long BASELINE_US = 4_000;
     private static final int MINUTE_S = 60;
 
@@ -31,7 +31,7 @@ class ReadLatencyThrottlerTest {
     /**
      * Simulates a period of heartbeats.
      *
-     * @param reads reads per node and second
+     * @param reads reads per disk and second
      * @param rise relative latency increase at the full budget; 1 doubles the latency
      */
     private Measurement simulate(int seconds, int reads, double rise) {
@@ -43,26 +43,26 @@ class ReadLatencyThrottlerTest {
         double fraction = 0;
         for (int second = 0; second < seconds; second++) {
             nowMs += 1_000;
-            for (int node = 0; node < NODES; node++) {
+            for (int disk = 0; disk < DISKS; disk++) {
                 BackgroundThrottle throttle = foreground.throttle();
                 double noise = Math.exp(random.nextGaussian() * 0.3 - 0.045);
                 double latencyUs =
                         BASELINE_US
                                 * (1 + rise * throttle.ofCluster())
-                                * (node == 0 ? factorOfFirst : 1);
+                                * (disk == 0 ? factorOfFirst : 1);
                 us += latencyUs;
-                foreground.onHeartbeat(heartbeat(node, reads, (long) (latencyUs * noise)), nowMs);
+                foreground.onHeartbeat(heartbeat(disk, reads, (long) (latencyUs * noise)), nowMs);
             }
             fraction += foreground.throttle().ofCluster();
         }
-        return new Measurement(us / seconds / NODES, fraction / seconds);
+        return new Measurement(us / seconds / DISKS, fraction / seconds);
     }
 
-    private Heartbeat heartbeat(int node, long reads, long p99Us) {
+    private Heartbeat heartbeat(int disk, long reads, long p99Us) {
         return new Heartbeat(
-                new NodeId("n" + node),
-                new NodeLocation("dc", "r"),
-                new NodeEndpoint("localhost", 1),
+                new DiskId("n" + disk),
+                new DiskLocation("dc", "r"),
+                new DiskEndpoint("localhost", 1),
                 1,
                 0,
                 0,
@@ -120,8 +120,8 @@ class ReadLatencyThrottlerTest {
         for (int minute = 0; minute < 12; minute++) {
             for (int second = 0; second < MINUTE_S; second++) {
                 nowMs += 1_000;
-                for (int node = 0; node < NODES; node++) {
-                    foreground.onHeartbeat(heartbeat(node, 100, 3 * BASELINE_US), nowMs);
+                for (int disk = 0; disk < DISKS; disk++) {
+                    foreground.onHeartbeat(heartbeat(disk, 100, 3 * BASELINE_US), nowMs);
                 }
             }
             if (minute == 5) {
@@ -133,11 +133,11 @@ class ReadLatencyThrottlerTest {
     }
 
     @Test
-    void throttlesOnlyTheSlowNode() {
+    void throttlesOnlyTheSlowDisk() {
         simulate(2 * MINUTE_S, 100, 0);
         simulate(MINUTE_S, 100, 0, 2.9);
         BackgroundThrottle throttle = foreground.throttle();
-        assertThat(throttle.of(new NodeId("n0"))).isLessThan(0.2);
-        assertThat(throttle.of(new NodeId("n5"))).as("-Dseed=" + seed).isGreaterThan(0.5);
+        assertThat(throttle.of(new DiskId("n0"))).isLessThan(0.2);
+        assertThat(throttle.of(new DiskId("n5"))).as("-Dseed=" + seed).isGreaterThan(0.5);
     }
 }

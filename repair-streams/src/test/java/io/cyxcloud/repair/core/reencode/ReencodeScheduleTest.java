@@ -2,13 +2,13 @@ package io.cyxcloud.repair.core.reencode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
@@ -31,22 +31,22 @@ class ReencodeScheduleTest {
 
     @Test
     void waitsUntilAllMembersHaveBeenUnchangedAndUp() {
-        assertThat(schedule.observe(map(3, NodeHealth.HEALTHY), 0)).isTrue();
-        assertThat(schedule.observe(map(4, NodeHealth.HEALTHY), 4_000)).isTrue();
+        assertThat(schedule.observe(map(3, DiskHealth.HEALTHY), 0)).isTrue();
+        assertThat(schedule.observe(map(4, DiskHealth.HEALTHY), 4_000)).isTrue();
         assertThat(schedule.isDue(8_999)).isFalse();
-        assertThat(schedule.observe(map(4, NodeHealth.DEGRADED), 8_999)).isFalse();
+        assertThat(schedule.observe(map(4, DiskHealth.DEGRADED), 8_999)).isFalse();
         assertThat(schedule.isDue(9_000)).isTrue();
 
-        assertThat(schedule.observe(map(4, NodeHealth.FAILED), 10_000)).isTrue();
+        assertThat(schedule.observe(map(4, DiskHealth.FAILED), 10_000)).isTrue();
         assertThat(schedule.isDue(99_000)).isFalse();
-        assertThat(schedule.observe(map(4, NodeHealth.HEALTHY), 100_000)).isTrue();
+        assertThat(schedule.observe(map(4, DiskHealth.HEALTHY), 100_000)).isTrue();
         assertThat(schedule.isDue(104_999)).isFalse();
         assertThat(schedule.isDue(105_000)).isTrue();
     }
 
     @Test
     void stopsScanningUntilTheMembersChange() {
-        var _ = schedule.observe(map(4, NodeHealth.HEALTHY), 0);
+        var _ = schedule.observe(map(4, DiskHealth.HEALTHY), 0);
         int passCount = 0;
         long nowMs = 0;
         for (; nowMs < 7 * 86_400_000L; nowMs += 60_000) {
@@ -56,16 +56,16 @@ class ReencodeScheduleTest {
             }
         }
         assertThat(passCount).isEqualTo(4);
-        var _ = schedule.observe(map(4, NodeHealth.FAILED), nowMs);
-        var _ = schedule.observe(map(4, NodeHealth.HEALTHY), nowMs);
+        var _ = schedule.observe(map(4, DiskHealth.FAILED), nowMs);
+        var _ = schedule.observe(map(4, DiskHealth.HEALTHY), nowMs);
         assertThat(schedule.isDue(nowMs + AFTER_MS)).isFalse();
-        var _ = schedule.observe(map(4, NodeHealth.OFFLINE), nowMs);
+        var _ = schedule.observe(map(4, DiskHealth.OFFLINE), nowMs);
         assertThat(schedule.isDue(nowMs + AFTER_MS)).isTrue();
     }
 
     @Test
     void backsOffWhileBlocked() {
-        var _ = schedule.observe(map(4, NodeHealth.HEALTHY), 0);
+        var _ = schedule.observe(map(4, DiskHealth.HEALTHY), 0);
         for (int i = 0; i < 20; i++) {
             schedule.passEnded(Outcome.BLOCKED, AFTER_MS);
         }
@@ -81,19 +81,19 @@ class ReencodeScheduleTest {
     }
 
     @Test
-    void leavesAReserveOnEveryWritableNode() {
-        ClusterMap map = map(4, NodeHealth.HEALTHY);
+    void leavesAReserveOnEveryWritableDisk() {
+        ClusterMap map = map(4, DiskHealth.HEALTHY);
         StorageClass target = StandardClass.of(map); // k = 2
-        Map<NodeId, Heartbeat> heartbeats = new HashMap<>();
-        assertThat(ReencodeSpace.tightNode(map, heartbeats, target, 0)).isPresent();
-        for (NodeInfo node : map.nodes()) {
+        Map<DiskId, Heartbeat> heartbeats = new HashMap<>();
+        assertThat(ReencodeSpace.tightDisk(map, heartbeats, target, 0)).isPresent();
+        for (DiskInfo disk : map.disks()) {
             long usedBytes = heartbeats.isEmpty() ? 970_000 : 0;
             heartbeats.put(
-                    node.id(),
+                    disk.id(),
                     new Heartbeat(
-                            node.id(),
-                            node.location(),
-                            node.endpoint(),
+                            disk.id(),
+                            disk.location(),
+                            disk.endpoint(),
                             CAPACITY,
                             usedBytes,
                             0,
@@ -114,18 +114,18 @@ class ReencodeScheduleTest {
                             -1));
         }
 
-        assertThat(ReencodeSpace.tightNode(map, heartbeats, target, 20_000)).isEmpty();
-        assertThat(ReencodeSpace.tightNode(map, heartbeats, target, 20_001))
-                .contains(new NodeId("n0"));
-        assertThat(ReencodeSpace.tightNode(map(4, NodeHealth.DEGRADED), heartbeats, target, 20_001))
+        assertThat(ReencodeSpace.tightDisk(map, heartbeats, target, 20_000)).isEmpty();
+        assertThat(ReencodeSpace.tightDisk(map, heartbeats, target, 20_001))
+                .contains(new DiskId("n0"));
+        assertThat(ReencodeSpace.tightDisk(map(4, DiskHealth.DEGRADED), heartbeats, target, 20_001))
                 .isEmpty();
     }
 
     @Test
     void countsEarlierSchemesOfStandardLeastRedundantFirst() {
-        ClusterMap map = map(4, NodeHealth.HEALTHY);
-        StorageClass single = StandardClass.of(map(1, NodeHealth.HEALTHY));
-        StorageClass mirror = StandardClass.of(map(2, NodeHealth.HEALTHY));
+        ClusterMap map = map(4, DiskHealth.HEALTHY);
+        StorageClass single = StandardClass.of(map(1, DiskHealth.HEALTHY));
+        StorageClass mirror = StandardClass.of(map(2, DiskHealth.HEALTHY));
         var belowQuorum = new ChunkCount(ChunkCoding.of(mirror), 1, 0, true, 1, 7, List.of());
 
         StoredSchemes stored =
@@ -156,17 +156,17 @@ class ReencodeScheduleTest {
                 List.of());
     }
 
-    private ClusterMap map(int nodeCount, NodeHealth ofFirst) {
-        List<NodeInfo> nodes = new ArrayList<>();
-        for (int i = 0; i < nodeCount; i++) {
-            nodes.add(
-                    new NodeInfo(
-                            new NodeId("n" + i),
-                            new NodeLocation("dc", "rack"),
-                            new NodeEndpoint("localhost", 1 + i),
+    private ClusterMap map(int diskCount, DiskHealth ofFirst) {
+        List<DiskInfo> disks = new ArrayList<>();
+        for (int i = 0; i < diskCount; i++) {
+            disks.add(
+                    new DiskInfo(
+                            new DiskId("n" + i),
+                            new DiskLocation("dc", "rack"),
+                            new DiskEndpoint("localhost", 1 + i),
                             CAPACITY,
-                            i == 0 ? ofFirst : NodeHealth.HEALTHY));
+                            i == 0 ? ofFirst : DiskHealth.HEALTHY));
         }
-        return new ClusterMap(++epoch, nodes);
+        return new ClusterMap(++epoch, disks);
     }
 }

@@ -173,7 +173,7 @@ public final class AuthorizedBucket {
             FoundVersion found =
                     metadata.find(id(), Objects.requireNonNull(required.getFirst().key()), null);
             if (found.row() == null) {
-                throw S3Error.NO_SUCH_KEY.failure(); // It was erased just now.
+                throw S3Error.NO_SUCH_KEY.failure(); // It was purged just now.
             }
             authorizeFoundAsOf(
                     acl,

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * share the work through a consumer group.
  *
  * <p>As in S3, logs that the target bucket rejects are lost. After a transient rejection, a bounded
- * amount waits for the next flush, and the offsets with it. If metadata or nodes are unavailable,
+ * amount waits for the next flush, and the offsets with it. If metadata or disks are unavailable,
  * delivery is retried and may duplicate some lines.
  */
 public final class LogDelivery implements AutoCloseable {

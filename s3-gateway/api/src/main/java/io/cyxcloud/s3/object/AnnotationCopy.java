@@ -155,7 +155,7 @@ final class AnnotationCopy {
                             sizeBytes <= INLINE_BYTES_MAX
                                     ? ObjectBodies.store(
                                             writing, placement, digesting, old.sizeBytes())
-                                    : ObjectBodies.storeOnNodes(
+                                    : ObjectBodies.storeOnDisks(
                                             writing, placement, digesting, old.sizeBytes());
                     return new Annotation(
                             writing.versionId(),

@@ -42,7 +42,7 @@ public final class ObjectBodies {
             return storeUnknownLength(backend, storageClass, body);
         }
         if (lengthBytes > inlineBytesMax(backend, storageClass)) {
-            return storeOnNodes(backend, storageClass, body, lengthBytes);
+            return storeOnDisks(backend, storageClass, body, lengthBytes);
         }
         // reject inline bodies too if the class is not writable, so the outcome does not depend on
         // size
@@ -63,7 +63,7 @@ public final class ObjectBodies {
     }
 
     /** Stores a body of a known length in a pack or as a stream, however small it is. */
-    static ObjectBody storeOnNodes(
+    static ObjectBody storeOnDisks(
             Backend backend, StorageClass storageClass, BodySource body, long lengthBytes)
             throws IOException {
         PackedBodies packs = backend.packs();

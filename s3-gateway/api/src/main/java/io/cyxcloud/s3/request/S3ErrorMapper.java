@@ -40,7 +40,7 @@ public final class S3ErrorMapper {
 
     private static S3Exception ofIngest(IngestException e) {
         return switch (e.kind()) {
-            case TOO_FEW_NODES, UNREADABLE -> S3Error.SERVICE_UNAVAILABLE.failure(text(e));
+            case TOO_FEW_DISKS, UNREADABLE -> S3Error.SERVICE_UNAVAILABLE.failure(text(e));
             case STORAGE_FULL -> S3Error.INSUFFICIENT_STORAGE.failure(text(e));
             case OVERLOADED -> S3Error.SLOW_DOWN.failure();
             case NO_SUCH_KEY -> S3Error.KMS_NOT_FOUND.failure(text(e));

@@ -25,8 +25,8 @@ public final class VersionParameter {
     static final String HEADER = "x-amz-version-id";
     public static final String MARKER_HEADER = "x-amz-delete-marker";
 
-    /** Carries the erasure time if an as-of read targets data that has since been erased. */
-    static final String ERASED_HEADER = "x-cyx-purged";
+    /** Carries the purge time if an as-of read targets data that has since been purged. */
+    static final String PURGED_HEADER = "x-cyx-purged";
 
     private VersionParameter() {}
 
@@ -53,15 +53,15 @@ public final class VersionParameter {
      */
     public static Found findAsOf(S3Call call, BucketId bucket, String key, long timeMs) {
         FoundVersion found = call.backend().metadata().findAsOf(bucket, key, timeMs);
-        if (found.erasedMs() > 0) {
-            String erasedAt = IsoTime.format(found.erasedMs());
+        if (found.purgedMs() > 0) {
+            String purgedAt = IsoTime.format(found.purgedMs());
             throw S3Error.NO_SUCH_KEY
                     .failure(
                             "The specified key does not exist as of that time. Its data was purged"
                                     + " at "
-                                    + erasedAt)
+                                    + purgedAt)
                     .with("Key", key)
-                    .withHeaders(Map.of(ERASED_HEADER, erasedAt));
+                    .withHeaders(Map.of(PURGED_HEADER, purgedAt));
         }
         return toFound(key, null, found);
     }

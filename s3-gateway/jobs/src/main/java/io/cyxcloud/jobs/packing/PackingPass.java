@@ -36,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One search for work by the background packer. It rewrites packs that hold erased or expired bytes
+ * One search for work by the background packer. It rewrites packs that hold purged or expired bytes
  * or much garbage, moves inline objects into packs, and merges small packs. It copies ciphertext
  * and never needs an object's key. It holds two unfinished packs per storage class and region, and
  * pauses for as long as it has worked. Concurrent passes only waste effort, because a relocation is
@@ -61,7 +61,7 @@ final class PackingPass {
     private static final int REWRITTEN_MAX = 100_000;
 
     /**
-     * An object may be erased while it waits for its pack, and a purge looks for that pack only so
+     * An object may be purged while it waits for its pack, and a purge pass looks for that pack only so
      * long.
      */
     private static final long HOLD_NANOS_MAX = PackStore.HOLD_MAX.toNanos() / 2;
@@ -120,7 +120,7 @@ final class PackingPass {
      */
     void run(long nowMs, long logMs) throws IOException, InterruptedException {
         scanPacks(CompactionReason.PURGE, logMs);
-        flush(); // an erasure must not wait for a backlog of other work
+        flush(); // a purge must not wait for a backlog of other work
         scanPacks(CompactionReason.EXPIRED, logMs);
         scanPacks(CompactionReason.GARBAGE, logMs);
         for (int partition = 0; partition < metadata.objectPartitions(); partition++) {

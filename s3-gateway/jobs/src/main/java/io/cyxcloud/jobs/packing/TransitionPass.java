@@ -224,7 +224,7 @@ final class TransitionPass {
                                     .name()
                                     .equals(rules.name());
             case Packed body -> body.shape().storageClass().equals(rules.name());
-            // A copy of a whole stream would hide its other bytes from their owner's erasure.
+            // A copy of a whole stream would hide its other bytes from their owner's purge.
             case Streamed body -> !body.hasOnlyWholeStreams() || copier.isStoredAs(body, rules);
         };
     }
@@ -292,7 +292,7 @@ final class TransitionPass {
         ObjectRow now = metadata.find(stored.bucket(), stored.key(), stored.row().name()).row();
         if (now == null
                 || !Objects.equals(now.version().body().firstStream(), body.firstStream())) {
-            copier.abandon(copy); // The version may have been erased, so its copy must not linger.
+            copier.abandon(copy); // The version may have been purged, so its copy must not linger.
         } else {
             // After a rejection the copy is left to its lease, in case a retry hid an acceptance.
             commit(List.of(move.to(copy)));
@@ -321,7 +321,7 @@ final class TransitionPass {
             throw e; // No other version can move either.
         } catch (IOException | RuntimeException e) {
             if (e instanceof IngestException failure
-                    && (failure.kind() == IngestException.Kind.TOO_FEW_NODES
+                    && (failure.kind() == IngestException.Kind.TOO_FEW_DISKS
                             || failure.kind() == IngestException.Kind.STORAGE_FULL)) {
                 unwritable.add(move.target().rules());
             }

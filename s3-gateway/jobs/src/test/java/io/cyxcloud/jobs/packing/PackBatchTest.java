@@ -52,7 +52,7 @@ class PackBatchTest {
         assertThat(
                         relocatedAfter(
                                 new IngestException(
-                                        IngestException.Kind.TOO_FEW_NODES, "injected")))
+                                        IngestException.Kind.TOO_FEW_DISKS, "injected")))
                 .isEmpty();
         assertThat(counts.failures().sum()).isEqualTo(1);
     }

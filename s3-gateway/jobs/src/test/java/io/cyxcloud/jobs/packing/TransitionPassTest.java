@@ -17,7 +17,7 @@ import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectContent;
 import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
@@ -163,13 +163,13 @@ class TransitionPassTest {
     }
 
     @Test
-    void theCopyOfAVersionThatWasErasedMeanwhileIsAbandoned() throws IOException {
+    void theCopyOfAVersionThatWasPurgedMeanwhileIsAbandoned() throws IOException {
         var _ = put("k", parts());
         transitionTo("GLACIER");
         path.afterCopy =
                 () ->
                         metadata.execute(
-                                new EraseObject(
+                                new PurgeObject(
                                         id(),
                                         BUCKET,
                                         "k",
@@ -185,7 +185,7 @@ class TransitionPassTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UNREADABLE, 3", "TOO_FEW_NODES, 1"})
+    @CsvSource({"UNREADABLE, 3", "TOO_FEW_DISKS, 1"})
     void onlyAClassThatCannotBeWrittenIsSkippedAfterAFailure(
             IngestException.Kind kind, int attempts) throws IOException {
         List.of("a", "b", "c").forEach(key -> put(key, parts()));

@@ -1,6 +1,6 @@
 package io.cyxcloud.shardstore.client;
 
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.shardstore.protocol.Frame;
 import io.cyxcloud.shardstore.protocol.FrameLane;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
@@ -18,16 +18,16 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to a node, over TCP or QUIC. Verifies the peer's identity, exchanges HELLO, sends
+ * One connection to a disk, over TCP or QUIC. Verifies the peer's identity, exchanges HELLO, sends
  * requests and routes response frames to them. Frames for completed requests are dropped. Confined
  * to the channel's event loop.
  */
 final class ClientLink {
-    /** The node has long discarded an upload that was idle for this long. */
+    /** The disk has long discarded an upload that was idle for this long. */
     private static final long UPLOAD_IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(15);
 
     private final PeerIdentity expected;
-    private final NodeConnection owner;
+    private final DiskConnection owner;
     private final ShardClientConfig config;
     private final int quicRequestsMax;
     private final LinkChannel channel;
@@ -50,12 +50,12 @@ final class ClientLink {
     private @Nullable ShardException cause;
 
     ClientLink(
-            NodeId node,
-            NodeConnection owner,
+            DiskId disk,
+            DiskConnection owner,
             ShardClientConfig config,
             TransportConfig transport,
             LinkChannel channel) {
-        expected = new PeerIdentity(PeerRole.DISK, node.value());
+        expected = new PeerIdentity(PeerRole.DISK, disk.value());
         this.owner = owner;
         this.config = config;
         this.quicRequestsMax = transport.quicRequestsMax();

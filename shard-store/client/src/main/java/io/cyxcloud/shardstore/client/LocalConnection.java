@@ -1,9 +1,9 @@
 package io.cyxcloud.shardstore.client;
 
 import io.cyxcloud.events.trace.TraceContext;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.shardstore.protocol.Frame;
-import io.cyxcloud.shardstore.protocol.LocalNode;
+import io.cyxcloud.shardstore.protocol.LocalDisk;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
@@ -19,14 +19,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands requests to a node in this process, with the limits and timeouts of a {@link
- * NodeConnection}. A request within the limits starts on the caller's thread. Others queue, and the
+ * Hands requests to a disk in this process, with the limits and timeouts of a {@link
+ * DiskConnection}. A request within the limits starts on the caller's thread. Others queue, and the
  * thread that completes an earlier request starts them.
  *
  * <p>Thread-safe. The monitor guards all state, including that of the requests, and is never held
- * while calling the node or completing a future.
+ * while calling the disk or completing a future.
  */
-final class LocalConnection implements NodeRoute {
+final class LocalConnection implements DiskRoute {
     /**
      * Limits the buffers that started writes retain; a slice retains its whole buffer. A hung disk
      * keeps them after their requests have timed out, when the caller's budget no longer counts
@@ -34,16 +34,16 @@ final class LocalConnection implements NodeRoute {
      */
     private static final int RETAINED_BYTES_MAX = 16 << 20;
 
-    private final NodeId id;
-    private final LocalNode node;
-    private final LocalNode.Session session;
+    private final DiskId id;
+    private final LocalDisk disk;
+    private final LocalDisk.Session session;
     private final ShardClientConfig config;
     private final ScheduledExecutorService timer;
     private final int requestsMax;
     private final int bytesMax;
     private final ArrayDeque<Request<?>> waiting = new ArrayDeque<>();
 
-    /** A request that has timed out stays here until the node completes it. */
+    /** A request that has timed out stays here until the disk completes it. */
     private final LongObjectHashMap<Request<?>> inFlight = new LongObjectHashMap<>();
 
     /** The draining thread sends these, so that none overtakes a piece that it is starting. */
@@ -57,33 +57,33 @@ final class LocalConnection implements NodeRoute {
     private boolean closed;
 
     private LocalConnection(
-            NodeId id,
-            LocalNode node,
+            DiskId id,
+            LocalDisk disk,
             PeerIdentity self,
             ShardClientConfig config,
             ScheduledExecutorService timer) {
         this.id = id;
-        this.node = node;
+        this.disk = disk;
         this.config = config;
         this.timer = timer;
-        session = node.connect(self);
+        session = disk.connect(self);
         requestsMax = Math.min(config.requestsInFlightMax(), session.hello().requestsMax());
         bytesMax = Math.min(config.bytesInFlightMax(), session.hello().bytesMax());
     }
 
     static LocalConnection open(
-            NodeId id,
-            LocalNode node,
+            DiskId id,
+            LocalDisk disk,
             PeerIdentity self,
             ShardClientConfig config,
             ScheduledExecutorService timer) {
-        LocalConnection connection = new LocalConnection(id, node, self, config, timer);
+        LocalConnection connection = new LocalConnection(id, disk, self, config, timer);
         var _ = connection.session.closed().thenRun(connection::onClosed);
         return connection;
     }
 
-    boolean leadsTo(LocalNode other) {
-        return node.equals(other);
+    boolean leadsTo(LocalDisk other) {
+        return disk.equals(other);
     }
 
     @Override
@@ -182,7 +182,7 @@ final class LocalConnection implements NodeRoute {
         }
     }
 
-    /** Returns the next call to the node, or ends the draining and returns null. */
+    /** Returns the next call to the disk, or ends the draining and returns null. */
     private synchronized @Nullable Runnable takeNext() {
         Frame.Abort abort = aborts.poll();
         if (abort != null) {
@@ -237,7 +237,7 @@ final class LocalConnection implements NodeRoute {
             var _ = timer.schedule(this::check, config.checkPeriodMs(), TimeUnit.MILLISECONDS);
             checkScheduled = true;
         } catch (RejectedExecutionException e) {
-            // The process is stopping, and the node closes the session.
+            // The process is stopping, and the disk closes the session.
         }
     }
 

@@ -41,20 +41,20 @@ final class QuicDialer {
     private QuicDialer() {}
 
     /**
-     * Starts connecting to the owner's node.
+     * Starts connecting to the owner's disk.
      *
      * @param failed called if the handshake does not complete in time; the link reports later
      *     failures
      */
-    static void dial(NodeConnection owner, EventLoop loop, Consumer<Throwable> failed) {
-        InetSocketAddress node =
+    static void dial(DiskConnection owner, EventLoop loop, Consumer<Throwable> failed) {
+        InetSocketAddress disk =
                 new InetSocketAddress(owner.endpoint().host(), owner.endpoint().port());
-        if (node.isUnresolved()) {
+        if (disk.isUnresolved()) {
             failed.accept(new java.net.UnknownHostException(owner.endpoint().host()));
             return;
         }
         int datagramBytes =
-                DatagramSizes.forAddress(node.getAddress(), owner.transport().datagramBytes());
+                DatagramSizes.forAddress(disk.getAddress(), owner.transport().datagramBytes());
         Bootstrap socket = new Bootstrap().group(loop);
         QuicSetup.configureSocket(socket, owner.threads());
         QuicClientCodecBuilder codec =
@@ -67,7 +67,7 @@ final class QuicDialer {
                 .addListener(bound -> {
                     Channel udp = ((io.netty.channel.ChannelFuture) bound).channel();
                     if (bound.isSuccess()) {
-                        connect(owner, udp, node, datagramBytes, failed);
+                        connect(owner, udp, disk, datagramBytes, failed);
                     } else {
                         failed.accept(bound.cause());
                     }
@@ -75,9 +75,9 @@ final class QuicDialer {
     }
 
     private static void connect(
-            NodeConnection owner,
+            DiskConnection owner,
             Channel udp,
-            InetSocketAddress node,
+            InetSocketAddress disk,
             int datagramBytes,
             Consumer<Throwable> failed) {
         QuicChannel.newBootstrap(udp)
@@ -89,7 +89,7 @@ final class QuicDialer {
                         QuicSetup.segmentAllocator(datagramBytes))
                 .handler(new ChannelInboundHandlerAdapter())
                 .streamHandler(new ChannelInboundHandlerAdapter())
-                .remoteAddress(node)
+                .remoteAddress(disk)
                 .connect()
                 .addListener(connected -> {
                     if (connected.isSuccess()) {
@@ -101,7 +101,7 @@ final class QuicDialer {
                 });
     }
 
-    private static void onConnected(NodeConnection owner, QuicChannel quic, int datagramBytes) {
+    private static void onConnected(DiskConnection owner, QuicChannel quic, int datagramBytes) {
         QuicSetup.adjustSegmentsToPeer(quic, datagramBytes);
         Streams streams = new Streams(quic);
         ClientLink link = owner.newLink(streams);

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client call. After submission it belongs to its {@link NodeRoute}, which calls {@link
+ * One client call. After submission it belongs to its {@link DiskRoute}, which calls {@link
  * #complete} or {@link #completeWith} exactly once to release buffers and complete the future.
  */
 abstract sealed class Request<T> permits PutRequest, GetRequest, UnaryRequest {
@@ -41,21 +41,21 @@ abstract sealed class Request<T> permits PutRequest, GetRequest, UnaryRequest {
     /** Called after the first frame was sent on the lane. */
     void onStarted(FrameLane on) {}
 
-    /** Returns the memory that a node in this process retains while it holds the payload. */
+    /** Returns the memory that a disk in this process retains while it holds the payload. */
     int retainedBytes() {
         return 0;
     }
 
-    /** Transfers the payload, if there is one, to a node in this process. */
+    /** Transfers the payload, if there is one, to a disk in this process. */
     @Nullable ByteBuf takePayload() {
         return null;
     }
 
-    /** Completes the future with the handler's result from a node in this process. */
+    /** Completes the future with the handler's result from a disk in this process. */
     abstract void completeWith(@Nullable Object handlerResult);
 
     /** Cancels the request on its route if the caller cancels the future. */
-    final void cancelWithFuture(NodeRoute route) {
+    final void cancelWithFuture(DiskRoute route) {
         var _ =
                 future.handle((_, _) -> {
                     if (future.isCancelled()) {

@@ -1,14 +1,14 @@
 package io.cyxcloud.shardstore.client;
 
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.shardstore.protocol.BlockCrcs;
 import io.cyxcloud.shardstore.protocol.Frame;
-import io.cyxcloud.shardstore.protocol.LocalNode;
-import io.cyxcloud.shardstore.protocol.LocalNodes;
+import io.cyxcloud.shardstore.protocol.LocalDisk;
+import io.cyxcloud.shardstore.protocol.LocalDisks;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.PeerCredentials;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
@@ -28,13 +28,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Client for storage nodes. Connections are opened on demand and multiplex all requests to a node.
- * A node in the same process is called directly instead. Thread-safe; only {@link #close} blocks.
+ * Client for disks. Connections are opened on demand and multiplex all requests to a disk.
+ * A disk in the same process is called directly instead. Thread-safe; only {@link #close} blocks.
  *
  * <p>Futures fail with {@link ShardException}. They complete on event loops, on a local node's disk
  * threads or on the caller's thread, so callbacks must not block. Cancelling a future cancels any
- * work that the node has not yet started. A request fails with REJECTED if the peer's certificate
- * does not name the requested node, and immediately with UNAVAILABLE while the node is unreachable.
+ * work that the disk has not yet started. A request fails with REJECTED if the peer's certificate
+ * does not name the requested disk, and immediately with UNAVAILABLE while the disk is unreachable.
  *
  * <p>A payload is released before its future completes, with one exception: when a request to a
  * local node times out or the node stops, its disk may still hold a reference.
@@ -45,9 +45,9 @@ public final class ShardClient implements AutoCloseable {
     private final PeerCredentials credentials;
     private final NetThreads threads;
     private final boolean ownsThreads;
-    private final ConcurrentHashMap<NodeId, NodeConnections> nodes = new ConcurrentHashMap<>();
-    private final LocalNodes localNodes;
-    private final ConcurrentHashMap<NodeId, LocalConnection> locals = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<DiskId, DiskConnections> disks = new ConcurrentHashMap<>();
+    private final LocalDisks localDisks;
+    private final ConcurrentHashMap<DiskId, LocalConnection> locals = new ConcurrentHashMap<>();
     private final AtomicLong lastUploadId = new AtomicLong();
     private volatile boolean closed;
 
@@ -61,18 +61,18 @@ public final class ShardClient implements AutoCloseable {
                 new NetThreads(config.threads(), "shard-client"),
                 true,
                 TransportConfig.of(Transport.AUTO),
-                new LocalNodes());
+                new LocalDisks());
     }
 
     /** Creates a client on shared event loops with the given transport settings. */
     public ShardClient(
             ShardClientConfig config, TlsFiles tls, NetThreads threads, TransportConfig transport)
             throws IOException {
-        this(config, tls, threads, transport, new LocalNodes());
+        this(config, tls, threads, transport, new LocalDisks());
     }
 
     /**
-     * Creates a client on shared event loops that calls the given nodes without the network, with
+     * Creates a client on shared event loops that calls the given disks without the network, with
      * the identity in its certificate.
      */
     public ShardClient(
@@ -80,9 +80,9 @@ public final class ShardClient implements AutoCloseable {
             TlsFiles tls,
             NetThreads threads,
             TransportConfig transport,
-            LocalNodes localNodes)
+            LocalDisks localDisks)
             throws IOException {
-        this(config, tls, threads, false, transport, localNodes);
+        this(config, tls, threads, false, transport, localDisks);
     }
 
     private ShardClient(
@@ -91,25 +91,25 @@ public final class ShardClient implements AutoCloseable {
             NetThreads threads,
             boolean ownsThreads,
             TransportConfig transport,
-            LocalNodes localNodes)
+            LocalDisks localDisks)
             throws IOException {
         this.config = config;
         this.transport = transport;
         this.credentials = PeerCredentials.client(tls);
-        this.localNodes = localNodes;
+        this.localDisks = localDisks;
         this.threads = threads;
         this.ownsThreads = ownsThreads;
     }
 
     /**
-     * Stores a shard. The future completes when the node confirms that the shard is durable.
+     * Stores a shard. The future completes when the disk confirms that the shard is durable.
      *
      * @param payload the entire shard; the client takes one reference and releases it exactly once,
      *     after the last read of the bytes and before the future completes
-     * @param blake3 hash of the payload, which the node stores and checks when it scrubs
+     * @param blake3 hash of the payload, which the disk stores and checks when it scrubs
      */
     public CompletableFuture<Void> put(
-            NodeId node, NodeEndpoint endpoint, ShardId id, ByteBuf payload, Bytes blake3) {
+            DiskId disk, DiskEndpoint endpoint, ShardId id, ByteBuf payload, Bytes blake3) {
         int length = payload.readableBytes();
         if (length > ShardLimits.SHARD_SIZE_BYTES_MAX
                 || blake3.size() != ShardLimits.HASH_SIZE_BYTES) {
@@ -125,7 +125,7 @@ public final class ShardClient implements AutoCloseable {
         }
         BlockCrcs crcs = new BlockCrcs(ShardSlice.crcsOf(payload));
         return submit(
-                node,
+                disk,
                 endpoint,
                 new PutRequest(
                         request -> new Frame.PutBegin(request, id, length, blake3, crcs), payload));
@@ -136,9 +136,9 @@ public final class ShardClient implements AutoCloseable {
      *
      * @param lengthBytesMax 1 to {@link ShardLimits#SHARD_SIZE_BYTES_MAX}; the shard may be shorter
      */
-    public ShardUpload open(NodeId node, NodeEndpoint endpoint, ShardId id, int lengthBytesMax) {
+    public ShardUpload open(DiskId disk, DiskEndpoint endpoint, ShardId id, int lengthBytesMax) {
         return new StreamedUpload(
-                route(node, endpoint), lastUploadId.incrementAndGet(), id, lengthBytesMax);
+                route(disk, endpoint), lastUploadId.incrementAndGet(), id, lengthBytesMax);
     }
 
     /**
@@ -146,7 +146,7 @@ public final class ShardClient implements AutoCloseable {
      * the buffer. Fails with REJECTED if the range is outside the shard.
      */
     public CompletableFuture<ByteBuf> get(
-            NodeId node, NodeEndpoint endpoint, ShardId id, int offset, int lengthBytes) {
+            DiskId disk, DiskEndpoint endpoint, ShardId id, int offset, int lengthBytes) {
         if (offset < 0
                 || lengthBytes < 0
                 || (long) offset + lengthBytes > ShardLimits.SHARD_SIZE_BYTES_MAX) {
@@ -154,15 +154,15 @@ public final class ShardClient implements AutoCloseable {
                     new ShardException(
                             ShardFailure.REJECTED, "invalid range " + offset + "+" + lengthBytes));
         }
-        return submit(node, endpoint, new GetRequest(id, offset, lengthBytes));
+        return submit(disk, endpoint, new GetRequest(id, offset, lengthBytes));
     }
 
     /**
-     * Returns a shard's size and hash. Fails with NOT_FOUND if the node does not hold the shard.
+     * Returns a shard's size and hash. Fails with NOT_FOUND if the disk does not hold the shard.
      */
-    public CompletableFuture<ShardStat> stat(NodeId node, NodeEndpoint endpoint, ShardId id) {
+    public CompletableFuture<ShardStat> stat(DiskId disk, DiskEndpoint endpoint, ShardId id) {
         return submit(
-                node,
+                disk,
                 endpoint,
                 new UnaryRequest<>(
                         request -> new Frame.Stat(request, id),
@@ -170,34 +170,34 @@ public final class ShardClient implements AutoCloseable {
                         Frame.StatOk::stat));
     }
 
-    /** Checks that the node responds, and connects to it if necessary. */
-    public CompletableFuture<Void> ping(NodeId node, NodeEndpoint endpoint) {
+    /** Checks that the disk responds, and connects to it if necessary. */
+    public CompletableFuture<Void> ping(DiskId disk, DiskEndpoint endpoint) {
         return submit(
-                node, endpoint, UnaryRequest.withoutResult(Frame.Ping::new, Frame.Pong.class));
+                disk, endpoint, UnaryRequest.withoutResult(Frame.Ping::new, Frame.Pong.class));
     }
 
     /**
      * Deletes a shard. Completes when the deletion is durable or the shard does not exist. Fails
      * with REJECTED unless this process has the placement, repair or operator role.
      */
-    public CompletableFuture<Void> delete(NodeId node, NodeEndpoint endpoint, ShardId id) {
+    public CompletableFuture<Void> delete(DiskId disk, DiskEndpoint endpoint, ShardId id) {
         return submit(
-                node,
+                disk,
                 endpoint,
                 UnaryRequest.withoutResult(
                         request -> new Frame.Delete(request, id), Frame.DeleteOk.class));
     }
 
     /**
-     * Lists one page of the node's shards in a range. Continue with {@link ShardRange#resumeAfter}
+     * Lists one page of the disk's shards in a range. Continue with {@link ShardRange#resumeAfter}
      * while more pages remain. Concurrent puts and deletes may or may not be reflected.
      *
      * @param countMax 1 to {@link ShardLimits#PAGE_SHARDS_MAX}
      */
     public CompletableFuture<ShardPage> list(
-            NodeId node, NodeEndpoint endpoint, ShardRange range, int countMax) {
+            DiskId disk, DiskEndpoint endpoint, ShardRange range, int countMax) {
         return submit(
-                node,
+                disk,
                 endpoint,
                 new UnaryRequest<>(
                         request -> new Frame.ListShards(request, range, countMax),
@@ -209,9 +209,9 @@ public final class ShardClient implements AutoCloseable {
      * Makes the node read a shard from disk and verify its checksums and hash. Fails with CORRUPT
      * on a mismatch and NOT_FOUND if the shard is absent.
      */
-    public CompletableFuture<ShardStat> verify(NodeId node, NodeEndpoint endpoint, ShardId id) {
+    public CompletableFuture<ShardStat> verify(DiskId disk, DiskEndpoint endpoint, ShardId id) {
         return submit(
-                node,
+                disk,
                 endpoint,
                 new UnaryRequest<>(
                         request -> new Frame.Verify(request, id),
@@ -220,31 +220,31 @@ public final class ShardClient implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> submit(
-            NodeId node, NodeEndpoint endpoint, Request<T> request) {
-        route(node, endpoint).submit(request);
+            DiskId disk, DiskEndpoint endpoint, Request<T> request) {
+        route(disk, endpoint).submit(request);
         return request.future;
     }
 
-    private NodeRoute route(NodeId node, NodeEndpoint endpoint) {
+    private DiskRoute route(DiskId disk, DiskEndpoint endpoint) {
         if (closed) {
             return new NoRoute(ShardFailure.UNAVAILABLE, "client is closed");
         }
-        LocalNode local = localNodes.find(node, endpoint);
+        LocalDisk local = localDisks.find(disk, endpoint);
         if (local != null) {
-            LocalConnection known = locals.get(node);
-            return known != null && known.leadsTo(local) ? known : connect(node, local);
+            LocalConnection known = locals.get(disk);
+            return known != null && known.leadsTo(local) ? known : connect(disk, local);
         }
-        NodeConnections connections = nodes.get(node);
+        DiskConnections connections = disks.get(disk);
         if (connections == null || !connections.endpoint().equals(endpoint)) {
-            if (connections == null && nodes.size() >= config.nodesMax()) {
+            if (connections == null && disks.size() >= config.disksMax()) {
                 return new NoRoute(ShardFailure.BUSY, "too many disks");
             }
-            connections = nodes.compute(node, (_, old) -> connectionsFor(node, endpoint, old));
+            connections = disks.compute(disk, (_, old) -> connectionsFor(disk, endpoint, old));
         }
         return connections.next();
     }
 
-    private NodeRoute connect(NodeId node, LocalNode local) {
+    private DiskRoute connect(DiskId disk, LocalDisk local) {
         PeerIdentity self;
         try {
             self = credentials.identity();
@@ -253,12 +253,12 @@ public final class ShardClient implements AutoCloseable {
         }
         LocalConnection connection =
                 locals.compute(
-                        node,
+                        disk,
                         (_, old) ->
                                 old != null && old.leadsTo(local)
                                         ? old
                                         : LocalConnection.open(
-                                                node, local, self, config, threads.group().next()));
+                                                disk, local, self, config, threads.group().next()));
         if (closed) {
             connection.close();
         }
@@ -266,7 +266,7 @@ public final class ShardClient implements AutoCloseable {
     }
 
     /** Fails every request. */
-    private record NoRoute(ShardFailure failure, String reason) implements NodeRoute {
+    private record NoRoute(ShardFailure failure, String reason) implements DiskRoute {
         @Override
         public void submit(Request<?> request) {
             request.complete(new ShardException(failure, reason));
@@ -279,25 +279,25 @@ public final class ShardClient implements AutoCloseable {
         public void abort(long uploadId, Request<?> first) {}
     }
 
-    private NodeConnections connectionsFor(
-            NodeId node, NodeEndpoint endpoint, @Nullable NodeConnections old) {
+    private DiskConnections connectionsFor(
+            DiskId disk, DiskEndpoint endpoint, @Nullable DiskConnections old) {
         if (old != null && old.endpoint().equals(endpoint)) {
             return old;
         }
         if (old != null) {
-            old.close(); // The node's endpoint has changed.
+            old.close(); // The disk's endpoint has changed.
         }
-        return new NodeConnections(
+        return new DiskConnections(
                 endpoint,
-                config.connectionsPerNode(),
-                () -> new NodeConnection(node, endpoint, config, transport, credentials, threads));
+                config.connectionsPerDisk(),
+                () -> new DiskConnection(disk, endpoint, config, transport, credentials, threads));
     }
 
     /** Fails in-flight requests with UNAVAILABLE and closes every connection. */
     @Override
     public void close() {
         closed = true;
-        nodes.values().forEach(NodeConnections::close);
+        disks.values().forEach(DiskConnections::close);
         locals.values().forEach(LocalConnection::close);
         if (ownsThreads) {
             threads.close();

@@ -5,8 +5,8 @@ package io.cyxcloud.shardstore.client;
  * own.
  *
  * @param threads number of event loops if the client creates its own, 1 to 64
- * @param connectionsPerNode 1 to 8
- * @param nodesMax maximum number of distinct nodes
+ * @param connectionsPerDisk 1 to 8
+ * @param disksMax maximum number of distinct disks
  * @param requestsInFlightMax maximum in-flight requests per connection
  * @param bytesInFlightMax maximum in-flight payload bytes per connection
  * @param requestsWaitingMax maximum queued requests per connection, of which each piece of an
@@ -20,8 +20,8 @@ package io.cyxcloud.shardstore.client;
  */
 public record ShardClientConfig(
         int threads,
-        int connectionsPerNode,
-        int nodesMax,
+        int connectionsPerDisk,
+        int disksMax,
         int requestsInFlightMax,
         int bytesInFlightMax,
         int requestsWaitingMax,
@@ -33,8 +33,8 @@ public record ShardClientConfig(
 
     public ShardClientConfig {
         inRange("threads", threads, 1, 64);
-        inRange("connectionsPerNode", connectionsPerNode, 1, 8);
-        inRange("nodesMax", nodesMax, 1, 100_000);
+        inRange("connectionsPerDisk", connectionsPerDisk, 1, 8);
+        inRange("disksMax", disksMax, 1, 100_000);
         inRange("requestsInFlightMax", requestsInFlightMax, 1, 100_000);
         inRange("bytesInFlightMax", bytesInFlightMax, 1, Integer.MAX_VALUE);
         inRange("requestsWaitingMax", requestsWaitingMax, 0, 100_000);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class StreamedUpload implements ShardUpload {
     private record Step(Request<Void> request, CompletableFuture<Void> result) {}
 
-    private final NodeRoute route;
+    private final DiskRoute route;
     private final long uploadId;
     private final ShardId shard;
     private final int lengthBytesMax;
@@ -37,7 +37,7 @@ final class StreamedUpload implements ShardUpload {
     private @Nullable Request<Void> first;
     private @Nullable ShardException failure;
 
-    StreamedUpload(NodeRoute route, long uploadId, ShardId shard, int lengthBytesMax) {
+    StreamedUpload(DiskRoute route, long uploadId, ShardId shard, int lengthBytesMax) {
         this.route = route;
         this.uploadId = uploadId;
         this.shard = shard;
@@ -139,7 +139,7 @@ final class StreamedUpload implements ShardUpload {
         }
     }
 
-    /** Records the first failure, cancels what is outstanding and makes the node discard it all. */
+    /** Records the first failure, cancels what is outstanding and makes the disk discard it all. */
     private void fail(ShardException cause) {
         if (failure != null) {
             return;

@@ -26,11 +26,11 @@ final class TcpDialer {
     private TcpDialer() {}
 
     /**
-     * Starts connecting to the owner's node.
+     * Starts connecting to the owner's disk.
      *
      * @param failed called if the TCP connect fails; the link reports later failures
      */
-    static void dial(NodeConnection owner, EventLoop loop, Consumer<Throwable> failed) {
+    static void dial(DiskConnection owner, EventLoop loop, Consumer<Throwable> failed) {
         ShardClientConfig config = owner.config();
         new Bootstrap()
                 .group(loop)
@@ -51,9 +51,9 @@ final class TcpDialer {
                 });
     }
 
-    private static void open(NodeConnection owner, Channel channel) {
+    private static void open(DiskConnection owner, Channel channel) {
         SslHandler ssl =
-                owner.credentials().newHandler(channel.alloc(), ServerName.of(owner.node()));
+                owner.credentials().newHandler(channel.alloc(), ServerName.of(owner.disk()));
         ssl.setHandshakeTimeoutMillis(owner.config().connectTimeoutMs());
         TcpSetup.configure(channel, ssl);
         FrameLane lane = FrameLane.ofConnection(channel);

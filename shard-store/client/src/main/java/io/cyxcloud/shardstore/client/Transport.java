@@ -1,6 +1,6 @@
 package io.cyxcloud.shardstore.client;
 
-/** The transport that a client uses to reach nodes. */
+/** The transport that a client uses to reach disks. */
 public enum Transport {
     /** No network within a process, TCP within a datacenter and QUIC between datacenters. */
     AUTO,

@@ -4,7 +4,7 @@ import io.cyxcloud.shardstore.client.TransportConfig.Locality;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Chooses the transport for the next connection to a node. TLS over TCP needs far less CPU than
+ * Chooses the transport for the next connection to a disk. TLS over TCP needs far less CPU than
  * QUIC, so it is used for short round trips. Between datacenters, a lost packet would stall every
  * request on a TCP connection but only one request over QUIC.
  */

@@ -1,6 +1,6 @@
 package io.cyxcloud.shardstore.client;
 
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.shardstore.protocol.DatagramSizes;
 import java.util.function.Function;
 
@@ -8,18 +8,18 @@ import java.util.function.Function;
  * Controls how a client chooses and uses transports.
  *
  * @param mode the transport selection policy
- * @param locality returns a node's locality relative to this process; called on event loops and
+ * @param locality returns a disk's locality relative to this process; called on event loops and
  *     must not block
  * @param datagramBytes UDP payload size that the network supports, 1,200 to 16,000; loopback uses
  *     the maximum
  * @param quicHandshakeTimeoutMs time after which UDP is treated as blocked and TCP is tried
- * @param quicRetryMs time before QUIC is retried for a node that was reachable only over TCP
+ * @param quicRetryMs time before QUIC is retried for a disk that was reachable only over TCP
  * @param quicRequestsMax requests after which a QUIC connection is replaced, because the library
  *     retains state for every stream at both ends until the connection closes
  */
 public record TransportConfig(
         Transport mode,
-        Function<NodeId, Locality> locality,
+        Function<DiskId, Locality> locality,
         int datagramBytes,
         int quicHandshakeTimeoutMs,
         int quicRetryMs,
@@ -30,7 +30,7 @@ public record TransportConfig(
     /** Limits retained stream state to about 16 MiB. */
     private static final int QUIC_REQUESTS_MAX = 1 << 20;
 
-    /** A node's location relative to the client. */
+    /** A disk's location relative to the client. */
     public enum Locality {
         /** In the same datacenter. */
         LOCAL,
@@ -52,14 +52,14 @@ public record TransportConfig(
         }
     }
 
-    /** Returns the defaults for a mode when node locations are unknown. */
+    /** Returns the defaults for a mode when disk locations are unknown. */
     public static TransportConfig of(Transport mode) {
         return of(mode, DatagramSizes.DEFAULT_BYTES, _ -> Locality.UNKNOWN);
     }
 
     /** Returns a configuration with the default timeouts. */
     public static TransportConfig of(
-            Transport mode, int datagramBytes, Function<NodeId, Locality> locality) {
+            Transport mode, int datagramBytes, Function<DiskId, Locality> locality) {
         return new TransportConfig(
                 mode, locality, datagramBytes, HANDSHAKE_TIMEOUT_MS, RETRY_MS, QUIC_REQUESTS_MAX);
     }

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * A peer's identity, from the single {@code cyx://ROLE/NAME} URI in its certificate's subject
  * alternative names. Immutable.
  *
- * @param name 1 to 63 characters of {@code a-z 0-9 -}; for a node, its node id
+ * @param name 1 to 63 characters of {@code a-z 0-9 -}; for a disk, its disk id
  */
 public record PeerIdentity(PeerRole role, String name) {
     private static final String SCHEME = "cyx://";

@@ -22,8 +22,8 @@ import javax.net.ssl.SSLSession;
  * verified. Each end instead checks the other's {@link PeerIdentity} after the handshake. Uses
  * BoringSSL if its native library is available and the JDK otherwise.
  *
- * <p>A certificate with an extended key usage needs both serverAuth and clientAuth, because nodes
- * are also clients of other nodes. Keys are PKCS#8 PEM.
+ * <p>A certificate with an extended key usage needs both serverAuth and clientAuth, because disks
+ * are also clients of other disks. Keys are PKCS#8 PEM.
  */
 public final class PeerTls {
     private static final String VERSION = "TLSv1.3";

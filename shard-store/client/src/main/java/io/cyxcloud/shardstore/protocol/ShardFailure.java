@@ -2,17 +2,17 @@ package io.cyxcloud.shardstore.protocol;
 
 /** The reason that a shard request failed. ERROR frames carry its {@link #code()}. */
 public enum ShardFailure {
-    /** The node does not hold the shard. */
+    /** The disk does not hold the shard. */
     NOT_FOUND(1),
     /** Data does not match its hash or checksum, on disk or on arrival. */
     CORRUPT(2),
-    /** A node or client limit was reached. Retry after the suggested delay or on another node. */
+    /** A disk or client limit was reached. Retry after the suggested delay or on another disk. */
     BUSY(3),
-    /** The node has no space for the shard. */
+    /** The disk has no space for the shard. */
     DISK_FULL(4),
     /** The connection failed, the node is shutting down, or its disk has failed. */
     UNAVAILABLE(5),
-    /** No response arrived in time. The request may still take effect on the node. */
+    /** No response arrived in time. The request may still take effect on the disk. */
     TIMEOUT(6),
     /** The peer violated the protocol. */
     PROTOCOL(7),

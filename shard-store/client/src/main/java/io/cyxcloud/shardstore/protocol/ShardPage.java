@@ -20,6 +20,6 @@ public record ShardPage(List<Entry> shards, boolean more) {
         }
     }
 
-    /** One shard in the node's inventory. */
+    /** One shard in the disk's inventory. */
     public record Entry(ShardId id, ShardStat stat) {}
 }

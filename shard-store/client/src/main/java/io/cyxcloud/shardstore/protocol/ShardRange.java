@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A range of a node's inventory, which is sorted by stream id (as unsigned bytes), chunk index and
+ * A range of a disk's inventory, which is sorted by stream id (as unsigned bytes), chunk index and
  * shard index.
  *
  * @param after exclusive lower bound, or empty if unbounded

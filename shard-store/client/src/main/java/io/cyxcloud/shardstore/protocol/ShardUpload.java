@@ -8,11 +8,11 @@ import java.util.concurrent.CompletableFuture;
  * The sending end of a shard that is streamed in pieces. One caller at a time; calls never block.
  * Futures complete on any thread and fail with {@link ShardException}. After the first failure,
  * every later call fails too. The caller must end the upload with {@link #finish} or {@link
- * #abort}; a node discards an upload that is idle for ten minutes.
+ * #abort}; a disk discards an upload that is idle for ten minutes.
  */
 public interface ShardUpload {
     /**
-     * Sends the next bytes. Several writes may be outstanding. The future completes when the node
+     * Sends the next bytes. Several writes may be outstanding. The future completes when the disk
      * has consumed the bytes, which provides backpressure but not durability.
      *
      * @param bytes a multiple of 64 KiB unless it is the last piece; the upload takes one reference

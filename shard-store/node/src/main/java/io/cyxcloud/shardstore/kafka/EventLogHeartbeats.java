@@ -1,11 +1,11 @@
 package io.cyxcloud.shardstore.kafka;
 
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +23,7 @@ public final class EventLogHeartbeats implements HeartbeatSource, AutoCloseable 
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
     private final KafkaAccess kafka;
-    private final Map<NodeId, Consumer<Heartbeat>> subscribers = new ConcurrentHashMap<>();
+    private final Map<DiskId, Consumer<Heartbeat>> subscribers = new ConcurrentHashMap<>();
     private final BackgroundThread thread = new BackgroundThread("heartbeats");
 
     /** Starts reading at the current end offset. The caller must close this instance. */
@@ -34,7 +34,7 @@ public final class EventLogHeartbeats implements HeartbeatSource, AutoCloseable 
     }
 
     @Override
-    public Subscription subscribe(NodeId node, Consumer<Heartbeat> sink) {
+    public Subscription subscribe(DiskId node, Consumer<Heartbeat> sink) {
         subscribers.put(node, sink);
         return () -> subscribers.remove(node, sink);
     }
@@ -64,7 +64,7 @@ public final class EventLogHeartbeats implements HeartbeatSource, AutoCloseable 
     }
 
     private void dispatch(Heartbeat heartbeat) {
-        Consumer<Heartbeat> sink = subscribers.get(heartbeat.node());
+        Consumer<Heartbeat> sink = subscribers.get(heartbeat.disk());
         if (sink != null) {
             sink.accept(heartbeat);
         }

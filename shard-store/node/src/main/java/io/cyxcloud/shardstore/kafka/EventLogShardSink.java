@@ -1,8 +1,8 @@
 package io.cyxcloud.shardstore.kafka;
 
 import io.cyxcloud.events.chunk.ShardEvent;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.log.EventLog;
-import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +23,7 @@ public final class EventLogShardSink implements ShardEventSink {
 
     @Override
     public CompletableFuture<?> publish(Heartbeat heartbeat) {
-        byte[] key = RecordKeys.ofText(heartbeat.node().value());
+        byte[] key = RecordKeys.ofText(heartbeat.disk().value());
         return log.append(Topics.HEARTBEATS, key, heartbeat);
     }
 }

@@ -1,6 +1,6 @@
 package io.cyxcloud.shardstore.kafka;
 
-import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.disk.Heartbeat;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.cyxcloud.shardstore.kafka;
 
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.value.DiskId;
 import java.util.function.Consumer;
 
 /** Lets a node observe the heartbeats published under its id. Thread-safe. */
@@ -17,5 +17,5 @@ public interface HeartbeatSource {
      *
      * @param sink called on a single thread; must not block
      */
-    Subscription subscribe(NodeId node, Consumer<Heartbeat> sink);
+    Subscription subscribe(DiskId node, Consumer<Heartbeat> sink);
 }

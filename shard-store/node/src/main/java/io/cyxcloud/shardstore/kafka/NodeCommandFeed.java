@@ -2,12 +2,12 @@ package io.cyxcloud.shardstore.kafka;
 
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.codec.UnreadableRecordException;
+import io.cyxcloud.events.disk.DiskCommand;
 import io.cyxcloud.events.log.ConsumerLoop;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.node.NodeCommand;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,13 +34,13 @@ public final class NodeCommandFeed implements AutoCloseable {
     /** A command has up to 1,000 shards. */
     private static final int COMMANDS_PER_POLL_MAX = 20;
 
-    private final RecordDecoder<NodeCommand> decoder = RecordDecoder.strict(Topics.NODE_COMMANDS);
-    private final NodeId node;
-    private final Consumer<NodeCommand> sink;
+    private final RecordDecoder<DiskCommand> decoder = RecordDecoder.strict(Topics.DISK_COMMANDS);
+    private final DiskId node;
+    private final Consumer<DiskCommand> sink;
     private final ConsumerLoop loop;
 
     /** Starts the consumer thread. */
-    public NodeCommandFeed(KafkaAccess kafka, NodeId node, Consumer<NodeCommand> sink) {
+    public NodeCommandFeed(KafkaAccess kafka, DiskId node, Consumer<DiskCommand> sink) {
         this.node = node;
         this.sink = sink;
         Map<String, ?> properties =
@@ -53,7 +53,7 @@ public final class NodeCommandFeed implements AutoCloseable {
                 new ConsumerLoop(
                         "commands-" + node,
                         List.of(),
-                        () -> kafka.groupConsumer("cyx-node-" + node, properties),
+                        () -> kafka.groupConsumer("cyx-disk-" + node, properties),
                         Dispatcher::new);
     }
 
@@ -63,7 +63,7 @@ public final class NodeCommandFeed implements AutoCloseable {
 
         Dispatcher(org.apache.kafka.clients.consumer.Consumer<?, ?> consumer) {
             this.consumer = consumer;
-            String topic = Topics.NODE_COMMANDS.name();
+            String topic = Topics.DISK_COMMANDS.name();
             int count = consumer.partitionsFor(topic).size();
             int partition = RecordKeys.partition(RecordKeys.ofText(node.value()), count);
             consumer.assign(List.of(new TopicPartition(topic, partition)));
@@ -95,7 +95,7 @@ public final class NodeCommandFeed implements AutoCloseable {
     }
 
     private void handle(ConsumerRecord<byte[], byte[]> record) {
-        NodeCommand command;
+        DiskCommand command;
         try {
             command = decoder.read(record).orElse(null);
         } catch (UnreadableRecordException e) {
@@ -108,7 +108,7 @@ public final class NodeCommandFeed implements AutoCloseable {
                     e);
             return;
         }
-        if (command == null || !command.node().equals(node)) {
+        if (command == null || !command.disk().equals(node)) {
             return;
         }
         try {

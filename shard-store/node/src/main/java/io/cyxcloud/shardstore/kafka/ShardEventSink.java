@@ -1,7 +1,7 @@
 package io.cyxcloud.shardstore.kafka;
 
 import io.cyxcloud.events.chunk.ShardEvent;
-import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.disk.Heartbeat;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -5,7 +5,7 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.DeletedShard;
@@ -75,7 +75,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
         private static final long serialVersionUID = 1L;
     }
 
-    private final NodeId node;
+    private final DiskId node;
     private final ShardEventSink eventSink;
     private final InstantSource clock;
     private final int unpublishedCountMax;
@@ -98,7 +98,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
      * @param unpublishedCountMax number of unpublished changes at which puts are rejected
      */
     public ShardPublisher(
-            NodeId node, ShardEventSink eventSink, InstantSource clock, int unpublishedCountMax) {
+            DiskId node, ShardEventSink eventSink, InstantSource clock, int unpublishedCountMax) {
         this.node = node;
         this.eventSink = eventSink;
         this.clock = clock;

@@ -1,9 +1,9 @@
 package io.cyxcloud.shardstore.node;
 
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
-import io.cyxcloud.events.node.NodeCommand;
-import io.cyxcloud.events.node.NodeCommand.DeleteShards;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.disk.DiskCommand;
+import io.cyxcloud.events.disk.DiskCommand.DeleteShards;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
 import io.cyxcloud.shardstore.protocol.ShardException;
@@ -29,20 +29,20 @@ final class DeleteCommandExecutor {
      */
     private static final int CONCURRENCY_MAX = 64;
 
-    private final NodeId self;
+    private final DiskId self;
     private final NodeDisks disks;
     private final ShardEventSink eventSink;
     private final InstantSource clock;
 
     DeleteCommandExecutor(
-            NodeId self, NodeDisks disks, ShardEventSink eventSink, InstantSource clock) {
+            DiskId self, NodeDisks disks, ShardEventSink eventSink, InstantSource clock) {
         this.self = self;
         this.disks = disks;
         this.eventSink = eventSink;
         this.clock = clock;
     }
 
-    void execute(NodeCommand command) {
+    void execute(DiskCommand command) {
         switch (command) {
             case DeleteShards delete -> {
                 List<ShardId> shards = delete.shards();

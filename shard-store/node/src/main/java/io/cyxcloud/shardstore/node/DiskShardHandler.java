@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.engine.api.DiskThreads;
 import io.cyxcloud.shardstore.engine.api.LatencyWindow;
@@ -44,7 +44,7 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     private static final int BUSY_RETRY_MS = 50;
     private static final int CLOSE_WAIT_SECONDS = 10;
 
-    private final NodeId self;
+    private final DiskId self;
     private final NodeDisks disks;
     private final InstantSource clock;
     private final ExecutorService readers;
@@ -57,7 +57,7 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     private final LatencyWindow gatewayReads = new LatencyWindow();
     private final LongAdder gatewayReadBytes = new LongAdder();
 
-    DiskShardHandler(NodeId self, NodeDisks disks, StorageNodeLimits limits, InstantSource clock) {
+    DiskShardHandler(DiskId self, NodeDisks disks, StorageNodeLimits limits, InstantSource clock) {
         this.self = self;
         this.disks = disks;
         this.clock = clock;

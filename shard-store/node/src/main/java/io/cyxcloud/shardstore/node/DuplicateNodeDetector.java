@@ -1,7 +1,7 @@
 package io.cyxcloud.shardstore.node;
 
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.memory.BoundedMaps;
-import io.cyxcloud.events.node.Heartbeat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.cyxcloud.shardstore.node;
 
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
 import io.cyxcloud.shardstore.kafka.HeartbeatSource;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class DuplicateNodeMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DuplicateNodeMonitor.class);
 
-    private final NodeId node;
+    private final DiskId node;
     private final Incarnation self;
     private final DuplicateNodeDetector detector;
     private final HeartbeatSource.Subscription subscription;
@@ -37,7 +37,7 @@ final class DuplicateNodeMonitor implements AutoCloseable {
      * @param self this process, once for each endpoint that it may advertise
      */
     DuplicateNodeMonitor(
-            NodeId node, List<Incarnation> self, NodeStart start, HeartbeatSource log) {
+            DiskId node, List<Incarnation> self, NodeStart start, HeartbeatSource log) {
         this.node = node;
         this.self = self.getFirst();
         this.detector =
@@ -90,7 +90,7 @@ final class DuplicateNodeMonitor implements AutoCloseable {
         return olderDuplicate.thenApply(duplicate -> message(node, duplicate));
     }
 
-    private static String message(NodeId node, Incarnation duplicate) {
+    private static String message(DiskId node, Incarnation duplicate) {
         return ("disk %s is already running at %s: one process has a copied data directory or a"
                         + " wrong id. Stop one of them; a copied directory cannot be used alongside the"
                         + " original.")

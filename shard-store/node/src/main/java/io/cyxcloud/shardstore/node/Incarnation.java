@@ -1,7 +1,7 @@
 package io.cyxcloud.shardstore.node;
 
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.value.DiskEndpoint;
 import java.util.Comparator;
 import java.util.List;
 
@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param startedMs the start time from the process's {@link NodeStart}
  */
-record Incarnation(long startedMs, NodeEndpoint endpoint) {
+record Incarnation(long startedMs, DiskEndpoint endpoint) {
     private static final Comparator<Incarnation> BY_START =
             Comparator.comparingLong(Incarnation::startedMs)
                     .thenComparing(incarnation -> incarnation.endpoint.toString());

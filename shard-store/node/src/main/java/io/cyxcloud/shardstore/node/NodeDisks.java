@@ -1,7 +1,7 @@
 package io.cyxcloud.shardstore.node;
 
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
@@ -48,10 +48,10 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
 
     private final List<NodeDisk> disks;
     private final List<LostDisk> lost;
-    private final NodeId node;
+    private final DiskId node;
     private final PutTargets<NodeDisk> putsInFlight = new PutTargets<>();
 
-    private NodeDisks(NodeId node, List<NodeDisk> disks, List<LostDisk> lost) {
+    private NodeDisks(DiskId node, List<NodeDisk> disks, List<LostDisk> lost) {
         this.node = node;
         this.disks = List.copyOf(disks);
         this.lost = List.copyOf(lost);

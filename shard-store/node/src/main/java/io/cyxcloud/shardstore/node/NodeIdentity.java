@@ -1,7 +1,7 @@
 package io.cyxcloud.shardstore.node;
 
 import io.cyxcloud.events.file.DurableFiles;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
 import io.cyxcloud.shardstore.reconcile.DamageCheck;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeIdentity {
     private static final Logger LOG = LoggerFactory.getLogger(NodeIdentity.class);
-    private static final String FILE_NAME = "node-id";
+    private static final String FILE_NAME = "disk-id";
 
     private NodeIdentity() {}
 
@@ -34,7 +34,7 @@ public final class NodeIdentity {
      * @throws StorageDirectoryException if a directory belongs to another node, or two have the
      *     same disk id
      */
-    static void claim(List<Path> directories, NodeId id) {
+    static void claim(List<Path> directories, DiskId id) {
         Map<String, Path> seen = new HashMap<>();
         for (Path directory : directories) {
             try {
@@ -58,7 +58,7 @@ public final class NodeIdentity {
      * Rewrites a damaged file, and requests a {@link DamageCheck}. The directory must be known to
      * be the node's.
      */
-    public static void repair(Path directory, NodeId id) throws IOException {
+    public static void repair(Path directory, DiskId id) throws IOException {
         Path file = directory.resolve(FILE_NAME);
         if (Files.exists(file)
                 && !Files.readString(file, StandardCharsets.ISO_8859_1)
@@ -69,7 +69,7 @@ public final class NodeIdentity {
     }
 
     /** Claims one directory and returns its disk id, which is generated on first use. */
-    private static String claim(Path directory, NodeId id) throws IOException {
+    private static String claim(Path directory, DiskId id) throws IOException {
         Path file = directory.resolve(FILE_NAME);
         DurableFiles.createDirectories(directory);
         if (!Files.exists(file)) {
@@ -84,7 +84,7 @@ public final class NodeIdentity {
         return lines.size() > 1 ? lines.get(1).strip() : write(file, id);
     }
 
-    private static String write(Path file, NodeId id) throws IOException {
+    private static String write(Path file, DiskId id) throws IOException {
         String disk = UUID.randomUUID().toString();
         DurableFiles.replace(file, id.value() + "\n" + disk + "\n");
         return disk;

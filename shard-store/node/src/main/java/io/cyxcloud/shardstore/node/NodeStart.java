@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 record NodeStart(long startedMs, long previousMs, boolean isRelocated) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStart.class);
-    private static final String FILE_NAME = "node-start";
+    private static final String FILE_NAME = "disk-start";
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
     /** Computes the next start for directories that this process has locked. */

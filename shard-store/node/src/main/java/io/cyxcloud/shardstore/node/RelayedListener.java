@@ -1,6 +1,6 @@
 package io.cyxcloud.shardstore.node;
 
-import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.DiskEndpoint;
 import io.cyxcloud.shardstore.relay.RelayedEndpoint;
 import io.cyxcloud.shardstore.server.ServerStats;
 import io.cyxcloud.shardstore.server.ShardServer;
@@ -14,7 +14,7 @@ record RelayedListener(ShardServer server, RelayedEndpoint endpoint) implements 
     }
 
     @Override
-    public Optional<NodeEndpoint> advertisedEndpoint() {
+    public Optional<DiskEndpoint> advertisedEndpoint() {
         return endpoint.current();
     }
 

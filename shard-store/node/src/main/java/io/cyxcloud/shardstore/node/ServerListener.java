@@ -1,7 +1,7 @@
 package io.cyxcloud.shardstore.node;
 
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.shardstore.protocol.LocalNodes;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.shardstore.protocol.LocalDisks;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.ShardHandler;
 import io.cyxcloud.shardstore.relay.RelayedEndpoint;
@@ -14,16 +14,16 @@ import java.util.Optional;
  * The shard server of a node that accepts direct connections.
  *
  * @param endpoint the advertised address
- * @param localNodes the registry through which clients in this process reach the node
+ * @param localDisks the registry through which clients in this process reach the node
  */
-record ServerListener(ShardServer server, NodeEndpoint endpoint, LocalNodes localNodes)
+record ServerListener(ShardServer server, DiskEndpoint endpoint, LocalDisks localDisks)
         implements ShardListener {
     /** Creates a direct listener, or a relayed one if the node has relays configured. */
     static ShardListener of(
             StorageNodeConfig config,
             ShardHandler handler,
             NetThreads threads,
-            LocalNodes localNodes)
+            LocalDisks localDisks)
             throws IOException {
         ShardServer server =
                 new ShardServer(
@@ -34,7 +34,7 @@ record ServerListener(ShardServer server, NodeEndpoint endpoint, LocalNodes loca
                         config.tls(),
                         threads);
         return config.relays().isEmpty()
-                ? new ServerListener(server, config.endpoint(), localNodes)
+                ? new ServerListener(server, config.endpoint(), localDisks)
                 : new RelayedListener(
                         server,
                         new RelayedEndpoint(
@@ -44,11 +44,11 @@ record ServerListener(ShardServer server, NodeEndpoint endpoint, LocalNodes loca
     @Override
     public void start() throws IOException {
         server.start();
-        server.serveLocally(localNodes, endpoint);
+        server.serveLocally(localDisks, endpoint);
     }
 
     @Override
-    public Optional<NodeEndpoint> advertisedEndpoint() {
+    public Optional<DiskEndpoint> advertisedEndpoint() {
         return Optional.of(endpoint);
     }
 

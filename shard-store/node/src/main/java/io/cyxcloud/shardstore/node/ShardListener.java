@@ -1,6 +1,6 @@
 package io.cyxcloud.shardstore.node;
 
-import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.DiskEndpoint;
 import io.cyxcloud.shardstore.protocol.ShardHandler;
 import io.cyxcloud.shardstore.server.ServerStats;
 import java.io.IOException;
@@ -19,7 +19,7 @@ interface ShardListener extends AutoCloseable {
     void start() throws IOException;
 
     /** Returns the address at which clients reach the node, or empty while it is unreachable. */
-    Optional<NodeEndpoint> advertisedEndpoint();
+    Optional<DiskEndpoint> advertisedEndpoint();
 
     int requestsInFlight();
 

@@ -1,10 +1,10 @@
 package io.cyxcloud.shardstore.node;
 
+import io.cyxcloud.events.disk.DiskCommand;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.NodeCommand;
-import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.DiskEndpoint;
 import io.cyxcloud.shardstore.engine.api.EngineHealth;
 import io.cyxcloud.shardstore.engine.api.EngineReport;
 import io.cyxcloud.shardstore.engine.api.LatencyWindow;
@@ -14,7 +14,7 @@ import io.cyxcloud.shardstore.kafka.HeartbeatSender;
 import io.cyxcloud.shardstore.kafka.HeartbeatSource;
 import io.cyxcloud.shardstore.kafka.NodeCommandFeed;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
-import io.cyxcloud.shardstore.protocol.LocalNodes;
+import io.cyxcloud.shardstore.protocol.LocalDisks;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.reconcile.DamageCheck;
 import io.cyxcloud.shardstore.server.ServerStats;
@@ -67,7 +67,7 @@ public final class StorageNode implements AutoCloseable {
      *     these events and they must not be lost
      * @param heartbeats not closed by the node
      * @param threads event loops shared by the nodes of a process; not closed by the node
-     * @param localNodes lists the node while it runs, for the clients in this process
+     * @param localDisks lists the node while it runs, for the clients in this process
      * @param listener receives completed operations
      * @throws StorageDirectoryException if a directory is in use, unreadable or owned by another
      *     node, or if the node is already running elsewhere
@@ -79,7 +79,7 @@ public final class StorageNode implements AutoCloseable {
             EventLog log,
             HeartbeatSource heartbeats,
             NetThreads threads,
-            LocalNodes localNodes,
+            LocalDisks localDisks,
             OperationListener listener)
             throws IOException {
         return start(
@@ -92,7 +92,7 @@ public final class StorageNode implements AutoCloseable {
                                 config,
                                 new InstrumentedShardHandler(handler, listener),
                                 threads,
-                                localNodes));
+                                localDisks));
     }
 
     static StorageNode start(
@@ -187,7 +187,7 @@ public final class StorageNode implements AutoCloseable {
         var _ = resources.add(new NodeCommandFeed(kafka, config.id(), this::execute));
     }
 
-    void execute(NodeCommand command) {
+    void execute(DiskCommand command) {
         deletions.execute(command);
     }
 
@@ -209,7 +209,7 @@ public final class StorageNode implements AutoCloseable {
     /**
      * Returns the address at which clients reach the node, or empty while no relay has accepted it.
      */
-    public Optional<NodeEndpoint> advertisedEndpoint() {
+    public Optional<DiskEndpoint> advertisedEndpoint() {
         return listener.advertisedEndpoint();
     }
 
@@ -239,7 +239,7 @@ public final class StorageNode implements AutoCloseable {
         return listener.advertisedEndpoint().map(at -> buildHeartbeat(sequence, at));
     }
 
-    private Heartbeat buildHeartbeat(long sequence, NodeEndpoint at) {
+    private Heartbeat buildHeartbeat(long sequence, DiskEndpoint at) {
         EngineHealth health = disks.health();
         EngineReport report = disks.report();
         LatencyWindow.Snapshot gatewayReads = shards.takeGatewayReads();

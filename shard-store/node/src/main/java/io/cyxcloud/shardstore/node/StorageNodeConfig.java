@@ -1,8 +1,8 @@
 package io.cyxcloud.shardstore.node;
 
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import java.nio.file.Path;
@@ -21,11 +21,11 @@ import java.util.List;
  * @param limits all other limits
  */
 public record StorageNodeConfig(
-        NodeId id,
-        NodeLocation location,
-        NodeEndpoint endpoint,
+        DiskId id,
+        DiskLocation location,
+        DiskEndpoint endpoint,
         String listenHost,
-        List<NodeEndpoint> relays,
+        List<DiskEndpoint> relays,
         List<Path> dataDirs,
         TlsFiles tls,
         EngineConfig engine,
@@ -38,12 +38,12 @@ public record StorageNodeConfig(
         }
     }
 
-    NodeEndpoint listenEndpoint() {
-        return listenHost.isEmpty() ? endpoint : new NodeEndpoint(listenHost, endpoint.port());
+    DiskEndpoint listenEndpoint() {
+        return listenHost.isEmpty() ? endpoint : new DiskEndpoint(listenHost, endpoint.port());
     }
 
     /** Returns the endpoints that the node may advertise. It uses one at a time. */
-    List<NodeEndpoint> endpoints() {
+    List<DiskEndpoint> endpoints() {
         return relays.isEmpty() ? List.of(endpoint) : relays;
     }
 }

@@ -1,9 +1,9 @@
 package io.cyxcloud.shardstore.reconcile;
 
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.file.DurableFiles;
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
@@ -39,7 +39,7 @@ public final class DamageCheck {
             DiskMaintenanceConfig.standard().scrubBytesPerSecond();
     private static final int REPORTS_IN_FLIGHT_MAX = 256;
 
-    private final NodeId self;
+    private final DiskId self;
     private final List<ShardEngine> engines;
     private final LocalShards shards;
     private final List<Path> markers;
@@ -51,7 +51,7 @@ public final class DamageCheck {
 
     /** Takes the open disks of a node. A sign of damage on one of them causes a check of all. */
     public DamageCheck(
-            NodeId self,
+            DiskId self,
             List<ShardEngine> engines,
             LocalShards shards,
             List<Path> directories,

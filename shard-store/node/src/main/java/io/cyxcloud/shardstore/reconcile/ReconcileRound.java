@@ -6,7 +6,7 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
 import io.cyxcloud.shardstore.protocol.ShardException;
@@ -61,7 +61,7 @@ final class ReconcileRound {
     /** The counters of one round. */
     record Outcome(long compared, int differing, int missingPublished, int storedPublished) {}
 
-    private final NodeId self;
+    private final DiskId self;
     private final LocalShards disks;
     private final MetadataInventory metadata;
     private final ShardEventSink eventSink;
@@ -81,7 +81,7 @@ final class ReconcileRound {
     private int storedPublished;
 
     ReconcileRound(
-            NodeId self,
+            DiskId self,
             LocalShards disks,
             MetadataInventory metadata,
             ShardEventSink eventSink,

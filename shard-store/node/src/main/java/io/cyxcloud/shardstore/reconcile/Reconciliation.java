@@ -1,7 +1,7 @@
 package io.cyxcloud.shardstore.reconcile;
 
 import io.cyxcloud.events.thread.BackgroundThread;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.shardstore.engine.api.DiskThreads;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
 import java.io.IOException;
@@ -26,7 +26,7 @@ public final class Reconciliation implements AutoCloseable {
 
     private static final Duration DAMAGE_POLL = Duration.ofSeconds(1);
 
-    private final NodeId self;
+    private final DiskId self;
     private final DamageCheck damage;
     private final LocalShards disks;
     private final MetadataInventory known;
@@ -40,7 +40,7 @@ public final class Reconciliation implements AutoCloseable {
      * @param eventSink the same sink that receives the node's other events
      */
     public Reconciliation(
-            NodeId self,
+            DiskId self,
             LocalShards disks,
             MetadataInventory known,
             ShardEventSink eventSink,

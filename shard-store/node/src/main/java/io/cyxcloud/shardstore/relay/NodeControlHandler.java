@@ -1,6 +1,6 @@
 package io.cyxcloud.shardstore.relay;
 
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.shardstore.protocol.PeerTls;
@@ -30,7 +30,7 @@ final class NodeControlHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private final SslHandler ssl;
     private final Channel channel;
     private final Semaphore connectionPermits;
-    private @Nullable NodeId node;
+    private @Nullable DiskId node;
     private @Nullable X509Certificate certificate;
 
     NodeControlHandler(RelayContext relay, SslHandler ssl, Channel channel) {
@@ -82,7 +82,7 @@ final class NodeControlHandler extends SimpleChannelInboundHandler<ByteBuf> {
             if (peer.role() != PeerRole.DISK) {
                 throw new ShardException(ShardFailure.REJECTED, peer + " is not a disk");
             }
-            NodeId name = new NodeId(peer.name());
+            DiskId name = new DiskId(peer.name());
             certificate = presented;
             node = name;
             relay.pendingHandshakes().remove(channel);

@@ -1,6 +1,6 @@
 package io.cyxcloud.shardstore.relay;
 
-import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.DiskEndpoint;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.PeerCredentials;
@@ -28,7 +28,7 @@ public final class Relay implements AutoCloseable {
     private static final int BACKLOG = 1_024;
     private static final int CLOSE_WAIT_MS_MAX = 2_000;
 
-    private final NodeEndpoint bind;
+    private final DiskEndpoint bind;
     private final NetThreads threads;
     private final RelayContext scope;
     private final ChannelGroup connections =
@@ -41,7 +41,7 @@ public final class Relay implements AutoCloseable {
      * @throws IOException if the TLS files are unusable
      * @throws IllegalArgumentException if the certificate does not have the relay role
      */
-    public Relay(NodeEndpoint bind, RelayLimits limits, TlsFiles tls, NetThreads threads)
+    public Relay(DiskEndpoint bind, RelayLimits limits, TlsFiles tls, NetThreads threads)
             throws IOException {
         PeerIdentity identity = PeerTls.self(tls);
         if (identity.role() != PeerRole.RELAY) {
@@ -91,10 +91,10 @@ public final class Relay implements AutoCloseable {
     public RelayStats stats() {
         RelayCounters counters = scope.counters();
         return new RelayStats(
-                scope.registry().nodeCount(),
+                scope.registry().diskCount(),
                 scope.registry().connectionCount(),
-                counters.bytesToNodes.sum(),
-                counters.bytesFromNodes.sum(),
+                counters.bytesToDisks.sum(),
+                counters.bytesFromDisks.sum(),
                 counters.rejected());
     }
 

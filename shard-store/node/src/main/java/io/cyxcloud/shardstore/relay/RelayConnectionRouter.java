@@ -56,7 +56,7 @@ final class RelayConnectionRouter extends AbstractSniHandler<Channel> {
             return context.executor().newSucceededFuture(channel);
         }
         channel.config().setAutoRead(false);
-        return relay.registry().requestCallback(ServerName.node(name), channel);
+        return relay.registry().requestCallback(ServerName.disk(name), channel);
     }
 
     @Override
@@ -101,7 +101,7 @@ final class RelayConnectionRouter extends AbstractSniHandler<Channel> {
                 .execute(() -> {
                     if (node.isActive()) {
                         RelayForwarder responses =
-                                new RelayForwarder(client, relay.counters().bytesFromNodes);
+                                new RelayForwarder(client, relay.counters().bytesFromDisks);
                         node.pipeline()
                                 .addFirst(stallTimeout())
                                 .replace(RelayConnectionRouter.class, "passage", responses);
@@ -114,7 +114,7 @@ final class RelayConnectionRouter extends AbstractSniHandler<Channel> {
                         new IdleStateHandler(
                                 0, 0, relay.limits().idleTimeoutMs(), TimeUnit.MILLISECONDS))
                 // The new handler receives the buffered ClientHello.
-                .replace(this, "passage", new RelayForwarder(node, relay.counters().bytesToNodes));
+                .replace(this, "passage", new RelayForwarder(node, relay.counters().bytesToDisks));
     }
 
     /** Detects a dead peer, which TCP does not report while its data is not being read. */

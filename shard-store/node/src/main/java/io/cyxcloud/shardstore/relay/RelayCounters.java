@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** The counters behind {@link RelayStats}. Thread-safe. */
 final class RelayCounters {
-    final LongAdder bytesToNodes = new LongAdder();
-    final LongAdder bytesFromNodes = new LongAdder();
+    final LongAdder bytesToDisks = new LongAdder();
+    final LongAdder bytesFromDisks = new LongAdder();
     private final Map<RelayRejection, LongAdder> rejections = new EnumMap<>(RelayRejection.class);
 
     RelayCounters() {

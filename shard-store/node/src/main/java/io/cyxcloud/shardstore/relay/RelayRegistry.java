@@ -1,6 +1,6 @@
 package io.cyxcloud.shardstore.relay;
 
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
@@ -20,7 +20,7 @@ final class RelayRegistry {
     private final RelayCounters counters;
     private final Semaphore connectionPermits;
     private final SecureRandom random = new SecureRandom();
-    private final Map<NodeId, NodeControlHandler> controlConnections = new ConcurrentHashMap<>();
+    private final Map<DiskId, NodeControlHandler> controlConnections = new ConcurrentHashMap<>();
     private final Map<RelayTicket, Promise<Channel>> pendingCallbacks = new ConcurrentHashMap<>();
 
     RelayRegistry(RelayLimits limits, RelayCounters counters) {
@@ -32,18 +32,18 @@ final class RelayRegistry {
     /**
      * Registers a node's control connection and closes any previous one, which is presumed dead.
      */
-    void add(NodeId node, NodeControlHandler control) {
+    void add(DiskId node, NodeControlHandler control) {
         NodeControlHandler before = controlConnections.put(node, control);
         if (before != null) {
             before.close();
         }
     }
 
-    void remove(NodeId node, NodeControlHandler control) {
+    void remove(DiskId node, NodeControlHandler control) {
         controlConnections.remove(node, control);
     }
 
-    int nodeCount() {
+    int diskCount() {
         return controlConnections.size();
     }
 
@@ -57,7 +57,7 @@ final class RelayRegistry {
      * @return a future on the client's event loop that yields the node's connection, or is
      *     cancelled if there will be none
      */
-    Future<Channel> requestCallback(Optional<NodeId> node, Channel client) {
+    Future<Channel> requestCallback(Optional<DiskId> node, Channel client) {
         Promise<Channel> callback = client.eventLoop().newPromise();
         NodeControlHandler control = node.map(controlConnections::get).orElse(null);
         if (control == null || !tryAcquirePermits(control)) {

@@ -5,17 +5,17 @@ import java.util.Map;
 /**
  * A relay's gauges and its counters since startup.
  *
- * @param nodeCount currently registered nodes
+ * @param diskCount currently registered nodes
  * @param connectionCount client connections that are joined to a node or waiting for one
- * @param bytesToNodes bytes forwarded to nodes
- * @param bytesFromNodes bytes forwarded to clients
+ * @param bytesToDisks bytes forwarded to nodes
+ * @param bytesFromDisks bytes forwarded to clients
  * @param rejected rejected connections by reason
  */
 public record RelayStats(
-        int nodeCount,
+        int diskCount,
         int connectionCount,
-        long bytesToNodes,
-        long bytesFromNodes,
+        long bytesToDisks,
+        long bytesFromDisks,
         Map<RelayRejection, Long> rejected) {
     public RelayStats {
         rejected = Map.copyOf(rejected);

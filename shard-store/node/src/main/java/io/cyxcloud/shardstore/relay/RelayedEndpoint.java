@@ -1,8 +1,8 @@
 package io.cyxcloud.shardstore.relay;
 
 import io.cyxcloud.events.thread.BackgroundThread;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.PeerCredentials;
@@ -50,13 +50,13 @@ public final class RelayedEndpoint implements AutoCloseable {
 
     private static final int KEEPALIVES_PER_TIMEOUT = 3;
 
-    private final List<NodeEndpoint> relays;
+    private final List<DiskEndpoint> relays;
     private final ShardServer server;
     private final NetThreads threads;
     private final PeerCredentials credentials;
     private final int keepaliveTimeoutMs;
     private final BackgroundThread thread;
-    private volatile @Nullable NodeEndpoint current;
+    private volatile @Nullable DiskEndpoint current;
 
     /**
      * Creates the endpoint.
@@ -67,8 +67,8 @@ public final class RelayedEndpoint implements AutoCloseable {
      * @throws IOException if the TLS files are unusable
      */
     public RelayedEndpoint(
-            NodeId self,
-            List<NodeEndpoint> relays,
+            DiskId self,
+            List<DiskEndpoint> relays,
             ShardServer server,
             TlsFiles tls,
             NetThreads threads)
@@ -77,8 +77,8 @@ public final class RelayedEndpoint implements AutoCloseable {
     }
 
     RelayedEndpoint(
-            NodeId self,
-            List<NodeEndpoint> relays,
+            DiskId self,
+            List<DiskEndpoint> relays,
             ShardServer server,
             TlsFiles tls,
             NetThreads threads,
@@ -98,7 +98,7 @@ public final class RelayedEndpoint implements AutoCloseable {
     }
 
     /** Returns the relay through which clients reach the node, or empty if there is none. */
-    public Optional<NodeEndpoint> current() {
+    public Optional<DiskEndpoint> current() {
         return Optional.ofNullable(current);
     }
 
@@ -116,7 +116,7 @@ public final class RelayedEndpoint implements AutoCloseable {
      * was none.
      */
     private boolean tryRelays() throws InterruptedException {
-        for (NodeEndpoint relay : relays) {
+        for (DiskEndpoint relay : relays) {
             long startNanos = System.nanoTime();
             if (runSession(relay) && System.nanoTime() - startNanos >= STABLE_NANOS) {
                 return true;
@@ -129,7 +129,7 @@ public final class RelayedEndpoint implements AutoCloseable {
      * Connects to a relay and blocks until the connection ends. Returns whether the node was
      * registered.
      */
-    private boolean runSession(NodeEndpoint relay) throws InterruptedException {
+    private boolean runSession(DiskEndpoint relay) throws InterruptedException {
         // Resolve the name here, because DNS lookups must not block event loops.
         InetSocketAddress address = new InetSocketAddress(relay.host(), relay.port());
         if (address.isUnresolved()) {
@@ -182,11 +182,11 @@ public final class RelayedEndpoint implements AutoCloseable {
 
     /** The state of one control connection to a relay. */
     private final class RelaySession implements RelayControlHandler.Listener {
-        private final NodeEndpoint relay;
+        private final DiskEndpoint relay;
         private final InetSocketAddress address;
         private volatile boolean registered;
 
-        private RelaySession(NodeEndpoint relay, InetSocketAddress address) {
+        private RelaySession(DiskEndpoint relay, InetSocketAddress address) {
             this.relay = relay;
             this.address = address;
         }

@@ -1,9 +1,9 @@
 package io.cyxcloud.shardstore.server;
 
-import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.DiskEndpoint;
 import io.cyxcloud.shardstore.protocol.Frame;
-import io.cyxcloud.shardstore.protocol.LocalNode;
-import io.cyxcloud.shardstore.protocol.LocalNodes;
+import io.cyxcloud.shardstore.protocol.LocalDisk;
+import io.cyxcloud.shardstore.protocol.LocalDisks;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
@@ -20,18 +20,18 @@ import org.jspecify.annotations.Nullable;
  * Serves the clients in the node's own process, on their threads. Payloads are neither copied nor
  * checked again, because the client computed their checksums from the same memory. Thread-safe.
  */
-final class LocalListener implements LocalNode {
+final class LocalListener implements LocalDisk {
     private final ShardServerContext scope;
-    private final NodeEndpoint endpoint;
-    private final LocalNodes registry;
+    private final DiskEndpoint endpoint;
+    private final LocalDisks registry;
     private final Set<LocalSession> sessions = ConcurrentHashMap.newKeySet();
     private final Future<?> checks;
     private volatile boolean stopped;
 
     private LocalListener(
             ShardServerContext scope,
-            NodeEndpoint endpoint,
-            LocalNodes registry,
+            DiskEndpoint endpoint,
+            LocalDisks registry,
             ScheduledExecutorService timer) {
         this.scope = scope;
         this.endpoint = endpoint;
@@ -45,8 +45,8 @@ final class LocalListener implements LocalNode {
     /** Adds the node to the registry until {@link #close}. */
     static LocalListener start(
             ShardServerContext scope,
-            NodeEndpoint endpoint,
-            LocalNodes registry,
+            DiskEndpoint endpoint,
+            LocalDisks registry,
             ScheduledExecutorService timer) {
         LocalListener listener = new LocalListener(scope, endpoint, registry, timer);
         registry.add(scope.self(), listener);
@@ -54,7 +54,7 @@ final class LocalListener implements LocalNode {
     }
 
     @Override
-    public NodeEndpoint endpoint() {
+    public DiskEndpoint endpoint() {
         return endpoint;
     }
 

@@ -12,7 +12,7 @@ import io.cyxcloud.shardstore.protocol.ShardLimits;
  * @param requestsPerNodeMax the same limit across all connections; four times as many uploads may
  *     be open, and three times as many on one connection
  * @param bytesPerConnectionMax maximum payload bytes being received, stored or sent per connection
- * @param bytesPerNodeMax the same limit across all connections
+ * @param bytesPerDiskMax the same limit across all connections
  * @param handshakeTimeoutMs time allowed for the TLS handshake and HELLO
  * @param stallTimeoutMs time without progress after which a put fails with TIMEOUT or a peer that
  *     is not reading is disconnected
@@ -24,7 +24,7 @@ public record ServerLimits(
         int requestsPerConnectionMax,
         int requestsPerNodeMax,
         int bytesPerConnectionMax,
-        int bytesPerNodeMax,
+        int bytesPerDiskMax,
         int handshakeTimeoutMs,
         int stallTimeoutMs,
         int idleTimeoutMs,
@@ -36,7 +36,7 @@ public record ServerLimits(
         requirePositive("requestsPerConnectionMax", requestsPerConnectionMax);
         requirePositive("requestsPerNodeMax", requestsPerNodeMax);
         requirePositive("bytesPerConnectionMax", bytesPerConnectionMax);
-        requirePositive("bytesPerNodeMax", bytesPerNodeMax);
+        requirePositive("bytesPerDiskMax", bytesPerDiskMax);
         requirePositive("handshakeTimeoutMs", handshakeTimeoutMs);
         requirePositive("stallTimeoutMs", stallTimeoutMs);
         requirePositive("idleTimeoutMs", idleTimeoutMs);

@@ -1,9 +1,9 @@
 package io.cyxcloud.shardstore.server;
 
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.shardstore.protocol.LocalNodes;
+import io.cyxcloud.shardstore.protocol.LocalDisks;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.PeerCredentials;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
@@ -35,7 +35,7 @@ public final class ShardServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardServer.class);
     private static final int CLOSE_WAIT_MS_MAX = 2_000;
 
-    private final NodeEndpoint bind;
+    private final DiskEndpoint bind;
     private final NetThreads threads;
     private final ShardServerContext scope;
     private final ChannelGroup connections =
@@ -45,8 +45,8 @@ public final class ShardServer implements AutoCloseable {
 
     /** Creates a server on both transports with shared event loops, which it does not close. */
     public ShardServer(
-            NodeId self,
-            NodeEndpoint bind,
+            DiskId self,
+            DiskEndpoint bind,
             ShardHandler handler,
             ServerLimits limits,
             TlsFiles tls,
@@ -62,8 +62,8 @@ public final class ShardServer implements AutoCloseable {
      * @throws IllegalArgumentException if the certificate does not belong to node {@code self}
      */
     public ShardServer(
-            NodeId self,
-            NodeEndpoint bind,
+            DiskId self,
+            DiskEndpoint bind,
             ShardHandler handler,
             ServerLimits limits,
             TlsFiles tls,
@@ -87,7 +87,7 @@ public final class ShardServer implements AutoCloseable {
                         PeerCredentials.server(tls, counters::rejected),
                         new AdmissionControl(
                                 new InFlightBudget(
-                                        limits.requestsPerNodeMax(), limits.bytesPerNodeMax())),
+                                        limits.requestsPerNodeMax(), limits.bytesPerDiskMax())),
                         counters);
     }
 
@@ -106,7 +106,7 @@ public final class ShardServer implements AutoCloseable {
      *
      * @param advertised the endpoint in the cluster map, which may differ from the listen address
      */
-    public void serveLocally(LocalNodes registry, NodeEndpoint advertised) {
+    public void serveLocally(LocalDisks registry, DiskEndpoint advertised) {
         local = LocalListener.start(scope, advertised, registry, threads.group().next());
     }
 

@@ -3,8 +3,8 @@ package io.cyxcloud.shardstore.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.shardstore.protocol.DatagramSizes;
 import io.cyxcloud.shardstore.protocol.NetThreads;
@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests certificate renewal and revocation on live connections, and networks that block UDP. */
 class CredentialsNetworkTest {
-    private static final NodeId NODE = new NodeId("n1");
+    private static final DiskId DISK = new DiskId("n1");
 
     /**
      * Short timeouts make the server check its connections often, which is when it notices a
@@ -54,7 +54,7 @@ class CredentialsNetworkTest {
     private TestAuthority authority;
     private TlsFiles nodeTls;
     private TlsFiles gatewayTls;
-    private NodeEndpoint endpoint = new NodeEndpoint("127.0.0.1", 1);
+    private DiskEndpoint endpoint = new DiskEndpoint("127.0.0.1", 1);
 
     @BeforeAll
     static void loops() {
@@ -72,7 +72,7 @@ class CredentialsNetworkTest {
         nodeTls = authority.issue("disk", "n1");
         gatewayTls = authority.issue("gateway", "g1");
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            endpoint = new NodeEndpoint("127.0.0.1", socket.getLocalPort());
+            endpoint = new DiskEndpoint("127.0.0.1", socket.getLocalPort());
         }
     }
 
@@ -88,7 +88,7 @@ class CredentialsNetworkTest {
     void newConnectionsUseRenewedCertificates(Transport transport) throws Exception {
         ShardServer server = server(ServerTransports.both());
         ShardClient client = client(transport, 1_000, 60_000);
-        client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS);
+        client.ping(DISK, endpoint).get(20, TimeUnit.SECONDS);
         TlsFiles old = copyOf(gatewayTls);
         authority.renew(nodeTls, "disk", "n1");
         authority.renew(gatewayTls, "gateway", "g1");
@@ -97,11 +97,11 @@ class CredentialsNetworkTest {
         Awaitility.await()
                 .atMost(20, TimeUnit.SECONDS)
                 .ignoreExceptions() // The files are polled every half second.
-                .until(() -> client.ping(NODE, endpoint).get(5, TimeUnit.SECONDS) == null);
+                .until(() -> client.ping(DISK, endpoint).get(5, TimeUnit.SECONDS) == null);
         assertThat(connections(server)).isEqualTo(2);
 
         Files.writeString(gatewayTls.certificate(), "half a cert");
-        client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS);
+        client.ping(DISK, endpoint).get(20, TimeUnit.SECONDS);
         assertThat(connections(server)).isEqualTo(2);
     }
 
@@ -110,10 +110,10 @@ class CredentialsNetworkTest {
     void disconnectsRejectsAndCountsRevokedPeers(Transport transport) throws Exception {
         ShardServer server = server(ServerTransports.both());
         ShardClient client = client(transport, 1_000, 60_000);
-        client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS);
+        client.ping(DISK, endpoint).get(20, TimeUnit.SECONDS);
         authority.revoke(gatewayTls);
         Awaitility.await().atMost(20, TimeUnit.SECONDS).until(() -> server.connectionCount() == 0);
-        assertThatThrownBy(() -> client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> client.ping(DISK, endpoint).get(20, TimeUnit.SECONDS))
                 .cause()
                 .isInstanceOf(ShardException.class);
         assertThat(server.stats().rejected(PeerRejection.REVOKED)).isPositive();
@@ -125,7 +125,7 @@ class CredentialsNetworkTest {
         var _ = server(ServerTransports.both());
         authority.revoke(nodeTls);
         ShardClient client = client(Transport.QUIC, 1_000, 60_000);
-        assertThatThrownBy(() -> client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> client.ping(DISK, endpoint).get(20, TimeUnit.SECONDS))
                 .cause()
                 .isInstanceOf(ShardException.class);
     }
@@ -137,14 +137,14 @@ class CredentialsNetworkTest {
         try (var silent = new DatagramSocket(endpoint.port(), InetAddress.getLoopbackAddress())) {
             assertThat(silent.isBound()).isTrue();
             ShardClient client = client(Transport.QUIC, 700, 100);
-            client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS);
+            client.ping(DISK, endpoint).get(20, TimeUnit.SECONDS);
             assertThat(server.stats().connectionsOverTcp()).isEqualTo(1);
             assertThat(received(silent)).as("datagrams of the first try").isPositive();
             // The idle timeout has closed the connection.
             Awaitility.await()
                     .atMost(20, TimeUnit.SECONDS)
                     .until(() -> server.connectionCount() == 0);
-            client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS);
+            client.ping(DISK, endpoint).get(20, TimeUnit.SECONDS);
             assertThat(server.stats().connectionsOverTcp()).isEqualTo(2);
             assertThat(received(silent)).as("QUIC is not tried again so soon").isZero();
         }
@@ -175,7 +175,7 @@ class CredentialsNetworkTest {
 
     private ShardServer server(ServerTransports transports) throws IOException {
         ShardServer server =
-                new ShardServer(NODE, endpoint, shards, LIMITS, nodeTls, threads, transports);
+                new ShardServer(DISK, endpoint, shards, LIMITS, nodeTls, threads, transports);
         open.add(server);
         server.start();
         return server;

@@ -3,8 +3,8 @@ package io.cyxcloud.shardstore.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.shardstore.hash.Blake3;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * concurrent stream limit.
  */
 final class ManyStreamsTest {
-    private static final NodeId NODE = new NodeId("n1");
+    private static final DiskId DISK = new DiskId("n1");
     private static final ShardId SHARD =
             new ShardId(new ChunkId(new StreamId(new UUID(1, 1)), 1), 3);
     private static final int REQUESTS = Integer.getInteger("requests", 10_000);
@@ -71,15 +71,15 @@ final class ManyStreamsTest {
      */
     private ServerStats run(int requests, TransportConfig transport) throws Exception {
         TestAuthority authority = new TestAuthority(directory);
-        NodeEndpoint endpoint;
+        DiskEndpoint endpoint;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            endpoint = new NodeEndpoint("127.0.0.1", socket.getLocalPort());
+            endpoint = new DiskEndpoint("127.0.0.1", socket.getLocalPort());
         }
         try (NetThreads threads = new NetThreads(2, "many");
                 ExecutorService executor = Executors.newFixedThreadPool(2);
                 ShardServer server =
                         new ShardServer(
-                                NODE,
+                                DISK,
                                 endpoint,
                                 new InMemoryShardHandler(executor),
                                 ServerLimits.standard(),
@@ -93,7 +93,7 @@ final class ManyStreamsTest {
                                 transport)) {
             server.start();
             byte[] content = new byte[1000];
-            client.put(NODE, endpoint, SHARD, Unpooled.wrappedBuffer(content), Blake3.hash(content))
+            client.put(DISK, endpoint, SHARD, Unpooled.wrappedBuffer(content), Blake3.hash(content))
                     .get(10, TimeUnit.SECONDS);
             Semaphore permits = new Semaphore(IN_FLIGHT);
             AtomicInteger completed = new AtomicInteger();
@@ -103,7 +103,7 @@ final class ManyStreamsTest {
                         .as("stalled after %s requests", completed)
                         .isTrue();
                 var _ =
-                        client.stat(NODE, endpoint, SHARD)
+                        client.stat(DISK, endpoint, SHARD)
                                 .whenComplete((stat, failure) -> {
                                     if (failure == null) {
                                         completed.incrementAndGet();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
@@ -65,7 +65,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnumSource(names = {"TCP", "QUIC"})
 class ShardNetworkTest {
     private static final int KIBIBYTE = 1024;
-    private static final NodeId NODE = new NodeId("n1");
+    private static final DiskId DISK = new DiskId("n1");
     private static final ServerLimits LIMITS = ServerLimits.standard();
     @TempDir static Path directory;
     @Parameter Transport transport = Transport.TCP;
@@ -78,7 +78,7 @@ class ShardNetworkTest {
     private final List<AutoCloseable> open = new ArrayList<>();
     private final List<ByteBuf> payloads = new ArrayList<>();
     private InMemoryShardHandler shards;
-    private NodeEndpoint endpoint = new NodeEndpoint("127.0.0.1", 1);
+    private DiskEndpoint endpoint = new DiskEndpoint("127.0.0.1", 1);
 
     @BeforeAll
     static void certificates() {
@@ -101,7 +101,7 @@ class ShardNetworkTest {
     void freePort() throws IOException {
         shards = new InMemoryShardHandler(executor);
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            endpoint = new NodeEndpoint("127.0.0.1", socket.getLocalPort());
+            endpoint = new DiskEndpoint("127.0.0.1", socket.getLocalPort());
         }
     }
 
@@ -123,9 +123,9 @@ class ShardNetworkTest {
         byte[] content = random(size, 1);
         put(client, shard(0), content).get(10, TimeUnit.SECONDS);
         assertThat(read(client, shard(0), 0, size)).isEqualTo(content);
-        assertThat(client.stat(NODE, endpoint, shard(0)).get(10, TimeUnit.SECONDS))
+        assertThat(client.stat(DISK, endpoint, shard(0)).get(10, TimeUnit.SECONDS))
                 .isEqualTo(new ShardStat(size, Blake3.hash(content)));
-        client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
+        client.ping(DISK, endpoint).get(10, TimeUnit.SECONDS);
         assertThat(server.connectionCount()).isEqualTo(1);
         Awaitility.await().until(() -> server.requestsInFlight() == 0);
         assertThat(server.bytesInFlight()).isZero();
@@ -151,8 +151,8 @@ class ShardNetworkTest {
             assertThat(read(client, shard(0), range[0], range[1])).isEqualTo(expected);
         }
         assertThat(read(client, shard(0), 200_000, 0)).isEmpty();
-        assertFails(client.get(NODE, endpoint, shard(0), 199_999, 2), ShardFailure.REJECTED);
-        assertFails(client.get(NODE, endpoint, shard(1), 0, 1), ShardFailure.NOT_FOUND);
+        assertFails(client.get(DISK, endpoint, shard(0), 199_999, 2), ShardFailure.REJECTED);
+        assertFails(client.get(DISK, endpoint, shard(1), 0, 1), ShardFailure.NOT_FOUND);
     }
 
     @Test
@@ -166,7 +166,7 @@ class ShardNetworkTest {
         CompletableFuture.allOf(puts.toArray(CompletableFuture[]::new)).get(20, TimeUnit.SECONDS);
         List<CompletableFuture<ByteBuf>> gets = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
-            gets.add(client.get(NODE, endpoint, shard(i), 0, i * 170));
+            gets.add(client.get(DISK, endpoint, shard(i), 0, i * 170));
         }
         for (int i = 0; i < 200; i++) {
             assertThat(take(gets.get(i).get(20, TimeUnit.SECONDS))).isEqualTo(random(i * 170, i));
@@ -179,11 +179,11 @@ class ShardNetworkTest {
         var _ = server(LIMITS);
         ShardClient client = client(gatewayTls);
         ByteBuf payload = payload(random(1_000, 3));
-        var wrong = client.put(NODE, endpoint, shard(0), payload, Bytes.copyOf(new byte[32]));
+        var wrong = client.put(DISK, endpoint, shard(0), payload, Bytes.copyOf(new byte[32]));
         assertFails(wrong, ShardFailure.CORRUPT);
         put(client, shard(0), random(1_000, 3)).get(10, TimeUnit.SECONDS);
         shards.corrupting = true;
-        assertFails(client.get(NODE, endpoint, shard(0), 0, 1_000), ShardFailure.CORRUPT);
+        assertFails(client.get(DISK, endpoint, shard(0), 0, 1_000), ShardFailure.CORRUPT);
     }
 
     @Test
@@ -192,9 +192,9 @@ class ShardNetworkTest {
         shards.shards.put(shard(0), new byte[10]);
         ShardClient relay = client(authority.issue("relay", "r1"));
         assertFails(put(relay, shard(1), new byte[300_000]), ShardFailure.REJECTED);
-        assertFails(relay.get(NODE, endpoint, shard(0), 0, 10), ShardFailure.REJECTED);
-        assertFails(relay.stat(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
-        relay.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
+        assertFails(relay.get(DISK, endpoint, shard(0), 0, 10), ShardFailure.REJECTED);
+        assertFails(relay.stat(DISK, endpoint, shard(0)), ShardFailure.REJECTED);
+        relay.ping(DISK, endpoint).get(10, TimeUnit.SECONDS);
         assertThat(shards.shards).containsOnlyKeys(shard(0));
         for (String role : List.of("metadata", "operator")) {
             ShardClient allowed = client(authority.issue(role, "a"));
@@ -207,10 +207,10 @@ class ShardNetworkTest {
     void anotherNodeBehindTheAddressIsRejected() throws Exception {
         var _ = server(LIMITS);
         ShardClient client = client(gatewayTls);
-        assertFails(client.ping(new NodeId("n2"), endpoint), ShardFailure.REJECTED);
+        assertFails(client.ping(new DiskId("n2"), endpoint), ShardFailure.REJECTED);
         assertThatThrownBy(() ->
                         new ShardServer(
-                                new NodeId("n2"), endpoint, shards, LIMITS, nodeTls, threads))
+                                new DiskId("n2"), endpoint, shards, LIMITS, nodeTls, threads))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("n2");
     }
@@ -219,10 +219,10 @@ class ShardNetworkTest {
     void rejectsUntrustedAndExpiredCertificates() throws Exception {
         ShardServer server = server(LIMITS);
         ShardClient expired = client(authority.issueExpired("gateway", "g1"));
-        assertFails(expired.ping(NODE, endpoint), ShardFailure.UNAVAILABLE);
+        assertFails(expired.ping(DISK, endpoint), ShardFailure.UNAVAILABLE);
         Path other = java.nio.file.Files.createDirectories(directory.resolve("other-ca"));
         ShardClient untrusted = client(new TestAuthority(other).issue("gateway", "g1"));
-        assertFails(untrusted.ping(NODE, endpoint), ShardFailure.UNAVAILABLE);
+        assertFails(untrusted.ping(DISK, endpoint), ShardFailure.UNAVAILABLE);
         assertRejectsClientWithoutCertificate();
         // Over QUIC, each client also falls back to TCP.
         int tries = transport == Transport.QUIC ? 2 : 1;
@@ -260,7 +260,7 @@ class ShardNetworkTest {
     @Test
     void failsFastOnDeadNodeAndReconnects() throws Exception {
         ShardClient client = client(gatewayTls);
-        assertFails(client.ping(NODE, endpoint), ShardFailure.UNAVAILABLE);
+        assertFails(client.ping(DISK, endpoint), ShardFailure.UNAVAILABLE);
         CompletableFuture<Void> soon = put(client, shard(0), new byte[1000]);
         assertFails(soon, ShardFailure.UNAVAILABLE);
         var _ = server(LIMITS);
@@ -268,7 +268,7 @@ class ShardNetworkTest {
                 .atMost(5, TimeUnit.SECONDS)
                 .ignoreExceptions()
                 .until(() -> {
-                    client.ping(NODE, endpoint).get(5, TimeUnit.SECONDS);
+                    client.ping(DISK, endpoint).get(5, TimeUnit.SECONDS);
                     return true;
                 });
     }
@@ -324,7 +324,7 @@ class ShardNetworkTest {
         Awaitility.await().until(() -> server.bytesInFlight() == 90_000);
         long startNanos = System.nanoTime();
         assertFails(put(client, shard(1), random(90_000, 7)), ShardFailure.BUSY);
-        client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
+        client.ping(DISK, endpoint).get(10, TimeUnit.SECONDS);
         assertThat(System.nanoTime() - startNanos)
                 .isGreaterThan(TimeUnit.MILLISECONDS.toNanos(waitMs));
         assertThat(server.stats().requestsBusy()).isEqualTo(1);
@@ -367,8 +367,8 @@ class ShardNetworkTest {
                                 threads,
                                 TransportConfig.of(transport)));
         shards.shards.put(shard(5), random(5_000_000, 8));
-        client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
-        var cancelled = client.get(NODE, endpoint, shard(5), 0, 5_000_000);
+        client.ping(DISK, endpoint).get(10, TimeUnit.SECONDS);
+        var cancelled = client.get(DISK, endpoint, shard(5), 0, 5_000_000);
         cancelled.cancel(false);
         assertThat(read(client, shard(5), 0, 10)).hasSize(10);
         shards.gate = new CompletableFuture<>();
@@ -390,7 +390,7 @@ class ShardNetworkTest {
         try (ServerSocket silent =
                 new ServerSocket(endpoint.port(), 1, InetAddress.getLoopbackAddress())) {
             assertThat(silent.isBound()).isTrue();
-            assertFails(client.ping(NODE, endpoint), ShardFailure.UNAVAILABLE);
+            assertFails(client.ping(DISK, endpoint), ShardFailure.UNAVAILABLE);
         }
     }
 
@@ -406,11 +406,11 @@ class ShardNetworkTest {
                                 threads,
                                 TransportConfig.of(transport)));
         for (int round = 0; round < 2; round++) {
-            client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
+            client.ping(DISK, endpoint).get(10, TimeUnit.SECONDS);
             Awaitility.await().until(() -> server.connectionCount() == 0);
         }
         for (int i = 0; i < 200; i++) { // Race requests against the idle timer.
-            client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
+            client.ping(DISK, endpoint).get(10, TimeUnit.SECONDS);
         }
     }
 
@@ -423,21 +423,21 @@ class ShardNetworkTest {
         }
         ShardClient repair = client(authority.issue("repair", "r1"));
         ShardPage first =
-                repair.list(NODE, endpoint, ShardRange.all(), 3).get(10, TimeUnit.SECONDS);
+                repair.list(DISK, endpoint, ShardRange.all(), 3).get(10, TimeUnit.SECONDS);
         assertThat(first.more()).isTrue();
         ShardRange rest = ShardRange.all().resumeAfter(first.shards().getLast().id());
-        ShardPage second = repair.list(NODE, endpoint, rest, 3).get(10, TimeUnit.SECONDS);
+        ShardPage second = repair.list(DISK, endpoint, rest, 3).get(10, TimeUnit.SECONDS);
         assertThat(second.more()).isFalse();
         assertThat(second.shards())
                 .extracting(ShardPage.Entry::id)
                 .containsExactly(shard(3), shard(4));
-        assertThat(repair.verify(NODE, endpoint, shard(3)).get(10, TimeUnit.SECONDS))
+        assertThat(repair.verify(DISK, endpoint, shard(3)).get(10, TimeUnit.SECONDS))
                 .isEqualTo(second.shards().getFirst().stat());
         shards.corrupting = true;
-        assertFails(repair.verify(NODE, endpoint, shard(3)), ShardFailure.CORRUPT);
-        repair.delete(NODE, endpoint, shard(3)).get(10, TimeUnit.SECONDS);
-        repair.delete(NODE, endpoint, shard(3)).get(10, TimeUnit.SECONDS);
-        assertFails(repair.stat(NODE, endpoint, shard(3)), ShardFailure.NOT_FOUND);
+        assertFails(repair.verify(DISK, endpoint, shard(3)), ShardFailure.CORRUPT);
+        repair.delete(DISK, endpoint, shard(3)).get(10, TimeUnit.SECONDS);
+        repair.delete(DISK, endpoint, shard(3)).get(10, TimeUnit.SECONDS);
+        assertFails(repair.stat(DISK, endpoint, shard(3)), ShardFailure.NOT_FOUND);
     }
 
     @Test
@@ -445,21 +445,21 @@ class ShardNetworkTest {
         ShardServer server = server(LIMITS);
         shards.shards.put(shard(0), new byte[10]);
         ShardClient gateway = client(gatewayTls);
-        assertFails(gateway.delete(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
-        assertFails(gateway.list(NODE, endpoint, ShardRange.all(), 1), ShardFailure.REJECTED);
-        assertFails(gateway.verify(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
+        assertFails(gateway.delete(DISK, endpoint, shard(0)), ShardFailure.REJECTED);
+        assertFails(gateway.list(DISK, endpoint, ShardRange.all(), 1), ShardFailure.REJECTED);
+        assertFails(gateway.verify(DISK, endpoint, shard(0)), ShardFailure.REJECTED);
         ShardClient node = client(authority.issue("disk", "n7"));
-        assertFails(node.delete(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
+        assertFails(node.delete(DISK, endpoint, shard(0)), ShardFailure.REJECTED);
         assertThat(server.stats().requestsRejected()).isEqualTo(4);
         client(authority.issue("metadata", "p1"))
-                .delete(NODE, endpoint, shard(0))
+                .delete(DISK, endpoint, shard(0))
                 .get(10, TimeUnit.SECONDS);
         assertThat(shards.shards).isEmpty();
     }
 
     private ShardServer server(ServerLimits limits) throws IOException {
         ShardServer server =
-                opened(new ShardServer(NODE, endpoint, shards, limits, nodeTls, threads));
+                opened(new ShardServer(DISK, endpoint, shards, limits, nodeTls, threads));
         server.start();
         return server;
     }
@@ -476,7 +476,7 @@ class ShardNetworkTest {
     }
 
     private CompletableFuture<Void> put(ShardClient client, ShardId id, byte[] content) {
-        return client.put(NODE, endpoint, id, payload(content), Blake3.hash(content));
+        return client.put(DISK, endpoint, id, payload(content), Blake3.hash(content));
     }
 
     private ByteBuf payload(byte[] content) {
@@ -486,7 +486,7 @@ class ShardNetworkTest {
     }
 
     private byte[] read(ShardClient client, ShardId id, int offset, int length) throws Exception {
-        return take(client.get(NODE, endpoint, id, offset, length).get(20, TimeUnit.SECONDS));
+        return take(client.get(DISK, endpoint, id, offset, length).get(20, TimeUnit.SECONDS));
     }
 
     private static byte[] take(ByteBuf bytes) {

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.shardstore.hash.Blake3;
-import io.cyxcloud.shardstore.protocol.LocalNodes;
+import io.cyxcloud.shardstore.protocol.LocalDisks;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ShardUploadTest {
     private static final int BLOCK = 65_536;
     private static final int WAIT_SECONDS = 60;
-    private static final NodeId NODE = new NodeId("n1");
+    private static final DiskId DISK = new DiskId("n1");
     private static final ServerLimits LIMITS =
             new ServerLimits(8, 16, 256, 1 << 20, 32 << 20, 60_000, 60_000, 300_000, 50);
 
@@ -70,11 +70,11 @@ class ShardUploadTest {
 
     @Parameter Transport transport = Transport.TCP;
     private final SplittableRandom random = new SplittableRandom(Seeds.next());
-    private final LocalNodes localNodes = new LocalNodes();
+    private final LocalDisks localDisks = new LocalDisks();
     private final List<ShardClient> clients = new ArrayList<>();
     private final List<ByteBuf> pieces = new ArrayList<>();
     private InMemoryShardHandler shards;
-    private NodeEndpoint endpoint;
+    private DiskEndpoint endpoint;
     private ShardServer server;
 
     @BeforeAll
@@ -96,16 +96,16 @@ class ShardUploadTest {
     void start() throws IOException {
         shards = new InMemoryShardHandler(executor);
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            endpoint = new NodeEndpoint("127.0.0.1", socket.getLocalPort());
+            endpoint = new DiskEndpoint("127.0.0.1", socket.getLocalPort());
         }
         startServer();
     }
 
     private void startServer() throws IOException {
-        server = new ShardServer(NODE, endpoint, shards, LIMITS, nodeTls, threads);
+        server = new ShardServer(DISK, endpoint, shards, LIMITS, nodeTls, threads);
         server.start();
         if (transport == Transport.AUTO) {
-            server.serveLocally(localNodes, endpoint);
+            server.serveLocally(localDisks, endpoint);
         }
     }
 
@@ -124,7 +124,7 @@ class ShardUploadTest {
         ShardClient client = client(gatewayTls);
         for (int size : new int[] {1, BLOCK, BLOCK + 1, 1 + random.nextInt(3 << 20)}) {
             byte[] content = content(size);
-            ShardUpload upload = client.open(NODE, endpoint, shard(size), 3 << 20);
+            ShardUpload upload = client.open(DISK, endpoint, shard(size), 3 << 20);
             List<CompletableFuture<Void>> writes = new ArrayList<>();
             for (int offset = 0; offset < size; ) {
                 int length = Math.min(size - offset, BLOCK * (1 + random.nextInt(9)));
@@ -136,10 +136,10 @@ class ShardUploadTest {
             join(durable);
             assertThat(writes).allSatisfy(write -> assertThat(write).isCompleted());
             assertThat(pieces).allSatisfy(piece -> assertThat(piece.refCnt()).isZero());
-            ByteBuf read = join(client.get(NODE, endpoint, shard(size), 0, size));
+            ByteBuf read = join(client.get(DISK, endpoint, shard(size), 0, size));
             assertThat(ByteBufUtil.getBytes(read)).isEqualTo(content);
             read.release();
-            assertThat(join(client.stat(NODE, endpoint, shard(size))).sizeBytes()).isEqualTo(size);
+            assertThat(join(client.stat(DISK, endpoint, shard(size))).sizeBytes()).isEqualTo(size);
         }
         assertThat(server.connectionCount() == 0).isEqualTo(transport == Transport.AUTO);
     }
@@ -152,7 +152,7 @@ class ShardUploadTest {
         List<ShardUpload> uploads = new ArrayList<>();
         List<CompletableFuture<?>> calls = new ArrayList<>();
         for (int i = 0; i < 256; i++) {
-            uploads.add(client.open(NODE, endpoint, shard(i), content.length));
+            uploads.add(client.open(DISK, endpoint, shard(i), content.length));
             calls.add(uploads.getLast().write(piece(content, 0, BLOCK)));
         }
         join(CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new)));
@@ -160,7 +160,7 @@ class ShardUploadTest {
         await(() -> server.bytesInFlight() == 0 && server.requestsInFlight() == 0);
         var hash = Blake3.hash(content);
         for (ShardUpload upload : uploads) {
-            calls.add(client.get(NODE, endpoint, shard(999), 0, 9).thenApply(ByteBuf::release));
+            calls.add(client.get(DISK, endpoint, shard(999), 0, 9).thenApply(ByteBuf::release));
             calls.add(upload.write(piece(content, BLOCK, 100)));
             calls.add(upload.finish(hash));
         }
@@ -173,21 +173,21 @@ class ShardUploadTest {
     void abortedAndInvalidUploadsStoreNothing() throws Exception {
         ShardClient client = client(gatewayTls);
         byte[] content = content(BLOCK);
-        ShardUpload aborted = client.open(NODE, endpoint, shard(0), 2 * BLOCK);
+        ShardUpload aborted = client.open(DISK, endpoint, shard(0), 2 * BLOCK);
         join(aborted.write(piece(content, 0, BLOCK)));
         aborted.abort();
         aborted.abort();
         assertFails(aborted.write(piece(content, 0, BLOCK)), ShardFailure.REJECTED);
         assertFails(aborted.finish(Blake3.hash(content)), ShardFailure.REJECTED);
 
-        ShardUpload unaligned = client.open(NODE, endpoint, shard(1), 2 * BLOCK);
+        ShardUpload unaligned = client.open(DISK, endpoint, shard(1), 2 * BLOCK);
         join(unaligned.write(piece(content, 0, 100)));
         assertFails(unaligned.write(piece(content, 0, 100)), ShardFailure.REJECTED);
         assertFails(unaligned.finish(Blake3.hash(content)), ShardFailure.REJECTED);
 
-        ShardUpload tooLong = client.open(NODE, endpoint, shard(2), 99);
+        ShardUpload tooLong = client.open(DISK, endpoint, shard(2), 99);
         assertFails(tooLong.write(piece(content, 0, 100)), ShardFailure.REJECTED);
-        ShardUpload empty = client.open(NODE, endpoint, shard(3), 99);
+        ShardUpload empty = client.open(DISK, endpoint, shard(3), 99);
         assertFails(empty.finish(Blake3.hash(content)), ShardFailure.REJECTED);
         await(() -> server.uploadsOpen() == 0);
         assertThat(shards.shards).isEmpty();
@@ -197,10 +197,10 @@ class ShardUploadTest {
     void enforcesRolePermissions() throws Exception {
         ShardClient operator = client(authority.issue("operator", "anna"));
         ShardUpload upload =
-                client(authority.issue("relay", "r1")).open(NODE, endpoint, shard(0), 9);
+                client(authority.issue("relay", "r1")).open(DISK, endpoint, shard(0), 9);
         assertFails(upload.write(piece(content(9), 0, 9)), ShardFailure.REJECTED);
-        assertThat(join(operator.list(NODE, endpoint, ShardRange.all(), 9)).shards()).isEmpty();
-        assertFails(client(gatewayTls).delete(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
+        assertThat(join(operator.list(DISK, endpoint, ShardRange.all(), 9)).shards()).isEmpty();
+        assertFails(client(gatewayTls).delete(DISK, endpoint, shard(0)), ShardFailure.REJECTED);
         assertThat(server.stats().requestsRejected()).isEqualTo(2);
     }
 
@@ -208,13 +208,13 @@ class ShardUploadTest {
     void uploadDoesNotSurviveARestartOfTheNode() throws Exception {
         ShardClient client = client(gatewayTls);
         byte[] content = content(BLOCK);
-        ShardUpload upload = client.open(NODE, endpoint, shard(0), 2 * BLOCK);
+        ShardUpload upload = client.open(DISK, endpoint, shard(0), 2 * BLOCK);
         join(upload.write(piece(content, 0, BLOCK)));
         server.close();
-        assertFails(client.ping(NODE, endpoint), ShardFailure.UNAVAILABLE);
+        assertFails(client.ping(DISK, endpoint), ShardFailure.UNAVAILABLE);
         await(() -> server.uploadsOpen() == 0);
         startServer();
-        await(() -> join(client.ping(NODE, endpoint)) == null);
+        await(() -> join(client.ping(DISK, endpoint)) == null);
         assertFails(upload.finish(Blake3.hash(content)), ShardFailure.UNAVAILABLE);
         assertThat(shards.shards).isEmpty();
     }
@@ -222,10 +222,10 @@ class ShardUploadTest {
     @Test
     void closingTheClientAbortsItsUploads() throws Exception {
         ShardClient client = client(gatewayTls);
-        join(client.open(NODE, endpoint, shard(0), 99).write(piece(content(9), 0, 9)));
+        join(client.open(DISK, endpoint, shard(0), 99).write(piece(content(9), 0, 9)));
         client.close();
         await(() -> server.uploadsOpen() == 0);
-        assertFails(client.ping(NODE, endpoint), ShardFailure.UNAVAILABLE);
+        assertFails(client.ping(DISK, endpoint), ShardFailure.UNAVAILABLE);
     }
 
     @Test
@@ -237,7 +237,7 @@ class ShardUploadTest {
         for (int i = 0; i < 20; i++) {
             puts.add(
                     client.put(
-                            NODE, endpoint, shard(i), piece(content, 0, 9), Blake3.hash(content)));
+                            DISK, endpoint, shard(i), piece(content, 0, 9), Blake3.hash(content)));
         }
         // Over the network, the first timeout closes the silent connection.
         for (CompletableFuture<Void> put : puts) {
@@ -248,15 +248,15 @@ class ShardUploadTest {
     @Test
     void abortPassesAFullQueue() throws Exception {
         ShardClient client = client(gatewayTls, 600_000, 1 << 20);
-        ShardUpload upload = client.open(NODE, endpoint, shard(0), 2 * BLOCK);
+        ShardUpload upload = client.open(DISK, endpoint, shard(0), 2 * BLOCK);
         join(upload.write(piece(content(BLOCK), 0, BLOCK)));
         shards.gate = new CompletableFuture<>();
         byte[] content = content(9);
         var hash = Blake3.hash(content);
         for (int i = 0; i < 128 + 4_096; i++) {
-            var _ = client.put(NODE, endpoint, shard(1), Unpooled.wrappedBuffer(content), hash);
+            var _ = client.put(DISK, endpoint, shard(1), Unpooled.wrappedBuffer(content), hash);
         }
-        assertFails(client.ping(NODE, endpoint), ShardFailure.BUSY);
+        assertFails(client.ping(DISK, endpoint), ShardFailure.BUSY);
 
         upload.abort();
 
@@ -272,7 +272,7 @@ class ShardUploadTest {
         var hash = Blake3.hash(new byte[9]);
         for (int i = 0; i < 4; i++) {
             pieces.add(Unpooled.wrappedBuffer(new byte[6 << 20]));
-            puts.add(client.put(NODE, endpoint, shard(i), pieces.getLast().slice(0, 9), hash));
+            puts.add(client.put(DISK, endpoint, shard(i), pieces.getLast().slice(0, 9), hash));
         }
         for (CompletableFuture<Void> put : puts) {
             assertThat(failureOf(put)).isIn(ShardFailure.TIMEOUT, ShardFailure.UNAVAILABLE);
@@ -285,10 +285,10 @@ class ShardUploadTest {
     void uploadOutlivesTheRequestLimitOfItsConnection() throws Exception {
         ShardClient client = client(gatewayTls, 60_000, 5);
         byte[] content = content(BLOCK + 1);
-        ShardUpload upload = client.open(NODE, endpoint, shard(0), 2 * BLOCK);
+        ShardUpload upload = client.open(DISK, endpoint, shard(0), 2 * BLOCK);
         join(upload.write(piece(content, 0, BLOCK)));
         for (int i = 0; i < 12; i++) {
-            join(client.ping(NODE, endpoint));
+            join(client.ping(DISK, endpoint));
         }
         join(upload.write(piece(content, BLOCK, 1)));
         join(upload.finish(Blake3.hash(content)));
@@ -315,7 +315,7 @@ class ShardUploadTest {
                                 5_000,
                                 1,
                                 quicRequestsMax),
-                        localNodes));
+                        localDisks));
         return clients.getLast();
     }
 

@@ -2,10 +2,10 @@ package io.cyxcloud.shardstore.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskLocation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,13 +21,13 @@ final class DuplicateNodeDetectorTest {
     @TempDir Path directory;
 
     private static Incarnation at(long startedMs, int port) {
-        return new Incarnation(startedMs, new NodeEndpoint("127.0.0.1", port));
+        return new Incarnation(startedMs, new DiskEndpoint("127.0.0.1", port));
     }
 
     static Heartbeat heartbeat(Incarnation from, long sequence) {
         return new Heartbeat(
-                new NodeId("dc1-r1-n1"),
-                new NodeLocation("dc1", "r1"),
+                new DiskId("dc1-r1-n1"),
+                new DiskLocation("dc1", "r1"),
                 from.endpoint(),
                 1,
                 0,
@@ -90,9 +90,9 @@ final class DuplicateNodeDetectorTest {
         assertThat(NodeStart.next(here, 900)).isEqualTo(new NodeStart(900, 500, false));
 
         List<Path> copy = List.of(Files.createDirectory(directory.resolve("copy")));
-        Files.copy(here.getFirst().resolve("node-start"), copy.getFirst().resolve("node-start"));
+        Files.copy(here.getFirst().resolve("disk-start"), copy.getFirst().resolve("disk-start"));
         assertThat(NodeStart.next(copy, 900)).isEqualTo(new NodeStart(900, 500, true));
-        Files.writeString(here.getFirst().resolve("node-start"), "half a");
+        Files.writeString(here.getFirst().resolve("disk-start"), "half a");
         assertThat(NodeStart.next(here, 900)).isEqualTo(new NodeStart(900, 0, true));
     }
 }

@@ -1,8 +1,8 @@
 package io.cyxcloud.shardstore.node;
 
 import io.cyxcloud.events.chunk.ShardEvent;
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.shardstore.kafka.HeartbeatSource;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
 import java.util.List;
@@ -30,7 +30,7 @@ final class InMemoryShardEventSink implements ShardEventSink, HeartbeatSource {
     }
 
     @Override
-    public Subscription subscribe(NodeId node, Consumer<Heartbeat> sink) {
+    public Subscription subscribe(DiskId node, Consumer<Heartbeat> sink) {
         followers.add(sink);
         return () -> followers.remove(sink);
     }

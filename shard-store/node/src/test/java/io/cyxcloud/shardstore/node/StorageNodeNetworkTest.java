@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
@@ -19,7 +19,7 @@ import io.cyxcloud.shardstore.client.Transport;
 import io.cyxcloud.shardstore.client.TransportConfig;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.hash.Blake3;
-import io.cyxcloud.shardstore.protocol.LocalNodes;
+import io.cyxcloud.shardstore.protocol.LocalDisks;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
@@ -48,26 +48,26 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests a complete node over mutual TLS. */
 final class StorageNodeNetworkTest {
-    private static final NodeId ID = new NodeId("n1");
+    private static final DiskId ID = new DiskId("n1");
     private static final ShardId SHARD =
             new ShardId(new ChunkId(new StreamId(new UUID(1, 2)), 0), 3);
 
     @TempDir Path directory;
 
-    private static NodeEndpoint freeEndpoint() throws IOException {
+    private static DiskEndpoint freeEndpoint() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new NodeEndpoint("127.0.0.1", socket.getLocalPort());
+            return new DiskEndpoint("127.0.0.1", socket.getLocalPort());
         }
     }
 
     @Test
     void storesAndServesShardsAcrossRestart() throws Exception {
         TestAuthority authority = new TestAuthority(directory);
-        NodeEndpoint at = freeEndpoint();
+        DiskEndpoint at = freeEndpoint();
         StorageNodeConfig config =
                 config(
                         ID,
-                        new NodeLocation("dc1", "r1"),
+                        new DiskLocation("dc1", "r1"),
                         at,
                         directory.resolve("n1"),
                         1L << 40,
@@ -106,11 +106,11 @@ final class StorageNodeNetworkTest {
     @Test
     void listsVerifiesAndDeletesStoredShards() throws Exception {
         TestAuthority authority = new TestAuthority(directory);
-        NodeEndpoint at = freeEndpoint();
+        DiskEndpoint at = freeEndpoint();
         StorageNodeConfig config =
                 config(
                         ID,
-                        new NodeLocation("dc1", "r1"),
+                        new DiskLocation("dc1", "r1"),
                         at,
                         directory.resolve("n1"),
                         1L << 40,
@@ -165,17 +165,17 @@ final class StorageNodeNetworkTest {
     @EnumSource(Transport.class)
     void aClientIsServedInTheRoleOfItsCertificate(Transport transport) throws Exception {
         TestAuthority authority = new TestAuthority(directory);
-        NodeEndpoint at = freeEndpoint();
+        DiskEndpoint at = freeEndpoint();
         StorageNodeConfig config =
                 config(
                         ID,
-                        new NodeLocation("dc1", "r1"),
+                        new DiskLocation("dc1", "r1"),
                         at,
                         directory.resolve("n1"),
                         1L << 40,
                         authority.issue("disk", "n1"));
         InMemoryShardEventSink log = new InMemoryShardEventSink();
-        LocalNodes local = new LocalNodes();
+        LocalDisks local = new LocalDisks();
         List<String> roles = List.of("gateway", "worker");
         try (NetThreads threads = new NetThreads(1, "test");
                 StorageNode _ =
@@ -192,7 +192,7 @@ final class StorageNodeNetworkTest {
                                 authority.issue(roles.get(i), "c" + i),
                                 threads,
                                 TransportConfig.of(transport),
-                                transport == Transport.AUTO ? local : new LocalNodes())) {
+                                transport == Transport.AUTO ? local : new LocalDisks())) {
                     var missing = client.get(ID, at, new ShardId(SHARD.chunk(), i), 0, 1);
                     assertThat(missing).failsWithin(20, TimeUnit.SECONDS);
                     if (transport != Transport.AUTO) {
@@ -218,10 +218,10 @@ final class StorageNodeNetworkTest {
                 log,
                 log,
                 InstantSource.system(),
-                handler -> ServerListener.of(config, handler, threads, new LocalNodes()));
+                handler -> ServerListener.of(config, handler, threads, new LocalDisks()));
     }
 
-    private static byte[] read(ShardClient client, NodeEndpoint at, int offset, int lengthBytes) {
+    private static byte[] read(ShardClient client, DiskEndpoint at, int offset, int lengthBytes) {
         ByteBuf buffer;
         try {
             buffer = client.get(ID, at, SHARD, offset, lengthBytes).join();
@@ -238,9 +238,9 @@ final class StorageNodeNetworkTest {
 
     /** Returns a configuration with one disk and the default limits. */
     private static StorageNodeConfig config(
-            NodeId id,
-            NodeLocation location,
-            NodeEndpoint endpoint,
+            DiskId id,
+            DiskLocation location,
+            DiskEndpoint endpoint,
             Path dataDir,
             long capacityBytes,
             TlsFiles tls) {

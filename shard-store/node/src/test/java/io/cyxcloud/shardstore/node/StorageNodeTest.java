@@ -9,13 +9,13 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.NodeCommand.DeleteShards;
+import io.cyxcloud.events.disk.DiskCommand.DeleteShards;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
@@ -59,7 +59,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class StorageNodeTest {
-    private static final NodeId ID = new NodeId("dc1-r1-n1");
+    private static final DiskId ID = new DiskId("dc1-r1-n1");
     private static final PeerIdentity GATEWAY = new PeerIdentity(PeerRole.GATEWAY, "g1");
     private static final Instant NOW = Instant.ofEpochMilli(1_700_000_000_000L);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -76,18 +76,18 @@ final class StorageNodeTest {
     /** A listener that does not use the network. */
     private static final class FakeListener implements ShardListener {
         final ShardHandler handler;
-        volatile Optional<NodeEndpoint> advertisedEndpoint;
+        volatile Optional<DiskEndpoint> advertisedEndpoint;
 
         FakeListener(ShardHandler handler, int port) {
             this.handler = handler;
-            this.advertisedEndpoint = Optional.of(new NodeEndpoint("127.0.0.1", port));
+            this.advertisedEndpoint = Optional.of(new DiskEndpoint("127.0.0.1", port));
         }
 
         @Override
         public void start() {}
 
         @Override
-        public Optional<NodeEndpoint> advertisedEndpoint() {
+        public Optional<DiskEndpoint> advertisedEndpoint() {
             return advertisedEndpoint;
         }
 
@@ -124,7 +124,7 @@ final class StorageNodeTest {
         start(ID);
     }
 
-    private void start(NodeId id) throws IOException {
+    private void start(DiskId id) throws IOException {
         node =
                 StorageNode.start(
                         config(id, directories(), 7001),
@@ -134,16 +134,16 @@ final class StorageNodeTest {
                         handler -> listener = new FakeListener(handler, 7001));
     }
 
-    private StorageNodeConfig config(NodeId id, List<Path> directories, int port) {
+    private StorageNodeConfig config(DiskId id, List<Path> directories, int port) {
         return config(id, directories, port, List.of());
     }
 
     private StorageNodeConfig config(
-            NodeId id, List<Path> directories, int port, List<NodeEndpoint> relays) {
+            DiskId id, List<Path> directories, int port, List<DiskEndpoint> relays) {
         return new StorageNodeConfig(
                 id,
-                new NodeLocation("dc1", "r1"),
-                new NodeEndpoint("127.0.0.1", port),
+                new DiskLocation("dc1", "r1"),
+                new DiskEndpoint("127.0.0.1", port),
                 "",
                 relays,
                 directories,
@@ -401,7 +401,7 @@ final class StorageNodeTest {
         List<Heartbeat> heartbeats = List.copyOf(eventLog.heartbeats);
         assertThat(heartbeats).extracting(Heartbeat::sequence).startsWith(1L, 2L, 3L);
         Heartbeat first = heartbeats.getFirst();
-        assertThat(first.node()).isEqualTo(ID);
+        assertThat(first.disk()).isEqualTo(ID);
         assertThat(first.capacityBytes()).isEqualTo(1L << 40);
         assertThat(first.requestsInFlight()).isEqualTo(3);
         assertThat(first.degradedReason()).isEmpty();
@@ -410,8 +410,8 @@ final class StorageNodeTest {
 
     @Test
     void sendsNoHeartbeatsUntilRelayAcceptsIt() throws IOException {
-        List<NodeEndpoint> relays =
-                List.of(new NodeEndpoint("relay1", 7201), new NodeEndpoint("relay2", 7201));
+        List<DiskEndpoint> relays =
+                List.of(new DiskEndpoint("relay1", 7201), new DiskEndpoint("relay2", 7201));
         node =
                 StorageNode.start(
                         config(ID, directories(), 7001, relays),
@@ -426,7 +426,7 @@ final class StorageNodeTest {
         put(1);
         await().atMost(TIMEOUT).until(() -> !eventLog.events.isEmpty());
         assertThat(eventLog.heartbeats).isEmpty();
-        for (NodeEndpoint relay : relays) {
+        for (DiskEndpoint relay : relays) {
             listener.advertisedEndpoint = Optional.of(relay);
             await().atMost(TIMEOUT)
                     .until(() ->
@@ -452,7 +452,7 @@ final class StorageNodeTest {
                 .hasMessageContaining("in use");
         node.close();
 
-        assertThatThrownBy(() -> start(new NodeId("other")))
+        assertThatThrownBy(() -> start(new DiskId("other")))
                 .isInstanceOf(StorageDirectoryException.class)
                 .hasMessage(
                         "directory " + directory + " belongs to disk 'dc1-r1-n1', not to other");
@@ -619,7 +619,7 @@ final class StorageNodeTest {
         start();
         put(1);
         Path copy = Files.createDirectory(directory.resolve("copy"));
-        for (String file : List.of("node-id", "node-start")) {
+        for (String file : List.of("disk-id", "disk-start")) {
             Files.copy(directory.resolve(file), copy.resolve(file));
         }
         await().atMost(TIMEOUT).until(() -> !eventLog.heartbeats.isEmpty());
@@ -679,8 +679,8 @@ final class StorageNodeTest {
         startOnThreeDisks();
         node.close();
         Files.copy(
-                directories.get(0).resolve("node-id"),
-                directories.get(1).resolve("node-id"),
+                directories.get(0).resolve("disk-id"),
+                directories.get(1).resolve("disk-id"),
                 StandardCopyOption.REPLACE_EXISTING);
 
         assertThatThrownBy(this::start)

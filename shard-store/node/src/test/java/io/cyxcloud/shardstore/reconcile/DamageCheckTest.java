@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.TestDirectories;
@@ -44,7 +44,7 @@ final class DamageCheckTest {
     /** Fills two segments. */
     private static final int COUNT = 30;
 
-    private static final NodeId NODE = new NodeId("n1");
+    private static final DiskId DISK = new DiskId("n1");
 
     private final Random random = new Random(Seeds.next());
     @TempDir Path root;
@@ -93,7 +93,7 @@ final class DamageCheckTest {
         try (ShardEngine engine = filled(root)) {
             Node node = new Node(engine, new HashSet<>());
             DamageCheck check =
-                    new DamageCheck(NODE, List.of(engine), node, List.of(root), node, () -> {});
+                    new DamageCheck(DISK, List.of(engine), node, List.of(root), node, () -> {});
             engine.endReplay();
             check.step(() -> 0, _ -> {});
             assertThat(check.progress(7)).isEqualTo(7);
@@ -120,7 +120,7 @@ final class DamageCheckTest {
             Node node = new Node(first, new HashSet<>());
             var check =
                     new DamageCheck(
-                            NODE, List.of(first, second), node, directories, node, () -> {});
+                            DISK, List.of(first, second), node, directories, node, () -> {});
             first.endReplay();
             check.step(() -> 0, _ -> {});
             assertThat(check.progress(7)).isEqualTo(Heartbeat.UNCHECKED);
@@ -146,7 +146,7 @@ final class DamageCheckTest {
             Node node = new Node(working, new HashSet<>());
             var check =
                     new DamageCheck(
-                            NODE, List.of(working, lost), node, directories, node, () -> {});
+                            DISK, List.of(working, lost), node, directories, node, () -> {});
             working.endReplay();
             lost.endReplay();
             TestShards.put(lost, 2).join();
@@ -202,7 +202,7 @@ final class DamageCheckTest {
         Node node = new Node(engine, new HashSet<>());
         var round =
                 new ReconcileRound(
-                        NODE,
+                        DISK,
                         node,
                         new MetadataInventory(node),
                         node,
@@ -210,7 +210,7 @@ final class DamageCheckTest {
                         ReconcileLimits.of(Duration.ofDays(1)),
                         _ -> {});
         DamageCheck check =
-                new DamageCheck(NODE, List.of(engine), node, List.of(directory), node, () -> {});
+                new DamageCheck(DISK, List.of(engine), node, List.of(directory), node, () -> {});
         assertThat(check.progress(7)).isEqualTo(Heartbeat.UNCHECKED);
         engine.endReplay();
         check.step(round::reportLost, _ -> {});

@@ -11,11 +11,11 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
  * while the node's publisher lags. The last event in the log must still match the disk.
  */
 class ReconcileModelTest {
-    private static final NodeId NODE = new NodeId("n1");
+    private static final DiskId DISK = new DiskId("n1");
     private static final int SIZE = 10;
     private static final ShardStat STAT = new ShardStat(SIZE, Bytes.copyOf(new byte[32]));
     private static final int PARTITIONS = 3;
@@ -104,12 +104,12 @@ class ReconcileModelTest {
                 case 0 -> {
                     disk.put(id, STAT);
                     corrupt.remove(id);
-                    unpublished.add(new ShardStored(id, NODE, SIZE, STAT.blake3(), 0));
+                    unpublished.add(new ShardStored(id, DISK, SIZE, STAT.blake3(), 0));
                 }
                 case 1 -> {
                     disk.remove(id);
                     corrupt.remove(id);
-                    unpublished.add(new ShardDeleted(id, NODE, 0));
+                    unpublished.add(new ShardDeleted(id, DISK, 0));
                 }
                 default -> publishOne();
             }
@@ -225,7 +225,7 @@ class ReconcileModelTest {
 
         ReconcileRound newRound() {
             return new ReconcileRound(
-                    NODE,
+                    DISK,
                     this,
                     new MetadataInventory(this),
                     this,

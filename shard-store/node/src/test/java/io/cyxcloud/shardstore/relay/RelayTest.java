@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
@@ -57,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests relayed nodes over real sockets, with clients that are unaware of the relay. */
 class RelayTest {
-    private static final NodeId NODE = new NodeId("n1");
+    private static final DiskId DISK = new DiskId("n1");
     private static final int MEBIBYTE = 1 << 20;
     private static final int KEEPALIVE_TIMEOUT_MS = 3_000;
     private static final ServerLimits SERVER =
@@ -90,9 +90,9 @@ class RelayTest {
 
     @Test
     void shardsPassBothWaysUnchanged() throws Exception {
-        NodeEndpoint endpoint = freeEndpoint();
+        DiskEndpoint endpoint = freeEndpoint();
         Relay relay = relay(endpoint, threads);
-        RelayedEndpoint node = node(NODE, authority.issue("disk", "n1"), endpoint);
+        RelayedEndpoint node = disk(DISK, authority.issue("disk", "n1"), endpoint);
         await().until(() -> node.current().isPresent());
 
         long seed = Seeds.next();
@@ -115,11 +115,11 @@ class RelayTest {
         assertThat(relay.stats().connectionCount())
                 .as("all requests share one connection")
                 .isEqualTo(1);
-        assertThat(relay.stats().bytesToNodes()).isGreaterThan(bytes);
-        assertThat(relay.stats().bytesFromNodes()).isGreaterThan(bytes);
+        assertThat(relay.stats().bytesToDisks()).isGreaterThan(bytes);
+        assertThat(relay.stats().bytesFromDisks()).isGreaterThan(bytes);
 
         // A request for an unregistered node fails immediately.
-        assertThatThrownBy(() -> client.ping(new NodeId("n2"), endpoint).get(5, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> client.ping(new DiskId("n2"), endpoint).get(5, TimeUnit.SECONDS))
                 .cause()
                 .isInstanceOf(ShardException.class);
         assertThat(relay.stats().rejected(RelayRejection.UNKNOWN)).isEqualTo(1);
@@ -127,9 +127,9 @@ class RelayTest {
 
     @Test
     void slowReaderStallsOnlyItself() throws Exception {
-        NodeEndpoint endpoint = freeEndpoint();
+        DiskEndpoint endpoint = freeEndpoint();
         Relay relay = relay(endpoint, threads);
-        RelayedEndpoint node = node(NODE, authority.issue("disk", "n1"), endpoint);
+        RelayedEndpoint node = disk(DISK, authority.issue("disk", "n1"), endpoint);
         await().until(() -> node.current().isPresent());
         shards.shards.put(shard(0), new byte[8 * MEBIBYTE]);
 
@@ -146,7 +146,7 @@ class RelayTest {
                                                 .addLast(
                                                         credentials.newHandler(
                                                                 opened.alloc(),
-                                                                ServerName.of(NODE)))
+                                                                ServerName.of(DISK)))
                                                 .addLast(new FrameDecoder())
                                                 .addLast(new FrameEncoder());
                                     }
@@ -155,7 +155,7 @@ class RelayTest {
                         .sync()
                         .channel();
         slow.writeAndFlush(Frame.Hello.of(8, 64 << 20)).sync();
-        await().until(() -> relay.stats().bytesFromNodes() > 0);
+        await().until(() -> relay.stats().bytesFromDisks() > 0);
         slow.config().setAutoRead(false);
         int count = 8;
         for (int i = 1; i <= count; i++) {
@@ -164,7 +164,7 @@ class RelayTest {
 
         assertThat(get(endpoint, 0, MEBIBYTE)).as("meanwhile").hasSize(MEBIBYTE);
         await().until(() -> relay.stats().connectionCount() == 1);
-        assertThat(relay.stats().bytesFromNodes())
+        assertThat(relay.stats().bytesFromDisks())
                 .as("only the kernel buffers fill, not the full requested size")
                 .isLessThan(count * 8L * MEBIBYTE / 2);
         slow.close().sync();
@@ -172,15 +172,15 @@ class RelayTest {
 
     @Test
     void failsOverWhenRelayDies() throws Exception {
-        NodeEndpoint first = freeEndpoint();
-        NodeEndpoint second = freeEndpoint();
+        DiskEndpoint first = freeEndpoint();
+        DiskEndpoint second = freeEndpoint();
         Relay dying = relay(first, threads);
         var _ = relay(second, threads);
-        RelayedEndpoint node = node(NODE, authority.issue("disk", "n1"), first, second);
+        RelayedEndpoint node = disk(DISK, authority.issue("disk", "n1"), first, second);
         await().until(() -> node.current().equals(Optional.of(first)));
         shards.gate = new CompletableFuture<>();
         CompletableFuture<Void> inFlight = put(first, 1, new byte[MEBIBYTE]);
-        await().until(() -> dying.stats().bytesToNodes() > MEBIBYTE);
+        await().until(() -> dying.stats().bytesToDisks() > MEBIBYTE);
 
         dying.close();
 
@@ -195,13 +195,13 @@ class RelayTest {
 
     @Test
     void failsOverWhenRelayHangs() throws Exception {
-        NodeEndpoint first = freeEndpoint();
-        NodeEndpoint second = freeEndpoint();
+        DiskEndpoint first = freeEndpoint();
+        DiskEndpoint second = freeEndpoint();
         NetThreads hanging = new NetThreads(1, "test-hanging");
         open.add(hanging);
         var _ = relay(first, hanging);
         var _ = relay(second, threads);
-        RelayedEndpoint node = node(NODE, authority.issue("disk", "n1"), first, second);
+        RelayedEndpoint node = disk(DISK, authority.issue("disk", "n1"), first, second);
         await().until(() -> node.current().equals(Optional.of(first)));
         CountDownLatch hangs = new CountDownLatch(1);
         hanging.group()
@@ -214,7 +214,7 @@ class RelayTest {
                 });
         try {
             await().until(() -> node.current().equals(Optional.of(second)));
-            client.ping(NODE, second).get(10, TimeUnit.SECONDS);
+            client.ping(DISK, second).get(10, TimeUnit.SECONDS);
         } finally {
             hangs.countDown();
         }
@@ -222,18 +222,18 @@ class RelayTest {
 
     @Test
     void registersOnlyNodesUnderTheirOwnNames() throws Exception {
-        NodeEndpoint endpoint = freeEndpoint();
+        DiskEndpoint endpoint = freeEndpoint();
         Relay relay = relay(endpoint, threads);
-        RelayedEndpoint gateway = node(NODE, gatewayTls, authority.issue("disk", "n1"), endpoint);
+        RelayedEndpoint gateway = disk(DISK, gatewayTls, authority.issue("disk", "n1"), endpoint);
         await().until(() -> relay.stats().rejected(RelayRejection.UNTRUSTED) > 0);
         TestAuthority other = new TestAuthority(Files.createDirectory(directory.resolve("other")));
         TlsFiles untrustedTls = other.issue("disk", "n1");
         long before = relay.stats().rejected(RelayRejection.UNTRUSTED);
         gateway.close();
         RelayedEndpoint untrusted =
-                node(NODE, untrustedTls, authority.issue("disk", "n1"), endpoint);
+                disk(DISK, untrustedTls, authority.issue("disk", "n1"), endpoint);
         await().until(() -> relay.stats().rejected(RelayRejection.UNTRUSTED) > before);
-        assertThat(relay.stats().nodeCount()).isZero();
+        assertThat(relay.stats().diskCount()).isZero();
         assertThat(untrusted.current()).isEmpty();
 
         // A relay needs a relay certificate.
@@ -242,30 +242,30 @@ class RelayTest {
                 .hasMessageContaining("cyx://gateway/g1");
 
         TlsFiles secondTls = authority.issue("disk", "n2");
-        RelayedEndpoint second = node(new NodeId("n2"), secondTls, endpoint);
+        RelayedEndpoint second = disk(new DiskId("n2"), secondTls, endpoint);
         await().until(() -> second.current().isPresent());
-        client.ping(new NodeId("n2"), endpoint).get(10, TimeUnit.SECONDS);
-        assertThatThrownBy(() -> client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS))
+        client.ping(new DiskId("n2"), endpoint).get(10, TimeUnit.SECONDS);
+        assertThatThrownBy(() -> client.ping(DISK, endpoint).get(10, TimeUnit.SECONDS))
                 .cause()
                 .isInstanceOf(ShardException.class);
 
         // The relay forwards any client, and the node authenticates it.
         ShardClient foreign = client(other.issue("gateway", "g1"));
-        assertThatThrownBy(() -> foreign.ping(new NodeId("n2"), endpoint).get(10, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> foreign.ping(new DiskId("n2"), endpoint).get(10, TimeUnit.SECONDS))
                 .cause()
                 .isInstanceOf(ShardException.class);
 
         authority.revoke(secondTls);
-        await().until(() -> relay.stats().nodeCount() == 0);
+        await().until(() -> relay.stats().diskCount() == 0);
     }
 
     @Test
     void servesClientsDuringConnectionFlood() throws Exception {
-        NodeEndpoint endpoint = freeEndpoint();
+        DiskEndpoint endpoint = freeEndpoint();
         Relay relay = relay(endpoint, threads);
-        RelayedEndpoint node = node(NODE, authority.issue("disk", "n1"), endpoint);
+        RelayedEndpoint node = disk(DISK, authority.issue("disk", "n1"), endpoint);
         await().until(() -> node.current().isPresent());
-        client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
+        client.ping(DISK, endpoint).get(10, TimeUnit.SECONDS);
         List<Socket> flood = new ArrayList<>();
         try {
             for (int i = 0; i < 10 * LIMITS.pendingHandshakesMax(); i++) {
@@ -277,10 +277,10 @@ class RelayTest {
                     socket.getOutputStream().write(new byte[] {22, 3, 1, 2, 0, 1});
                 }
                 if (i % 100 == 99) {
-                    client(gatewayTls).ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
+                    client(gatewayTls).ping(DISK, endpoint).get(10, TimeUnit.SECONDS);
                 }
             }
-            client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
+            client.ping(DISK, endpoint).get(10, TimeUnit.SECONDS);
             assertThat(relay.stats().rejected(RelayRejection.CROWDED_OUT)).isPositive();
             await().until(() ->
                     relay.stats().rejected(RelayRejection.CROWDED_OUT)
@@ -294,16 +294,16 @@ class RelayTest {
         }
     }
 
-    private Relay relay(NodeEndpoint endpoint, NetThreads loops) throws IOException {
+    private Relay relay(DiskEndpoint endpoint, NetThreads loops) throws IOException {
         Relay relay = new Relay(endpoint, LIMITS, authority.issue("relay", "r1"), loops);
         open.add(relay);
         relay.start();
         return relay;
     }
 
-    private RelayedEndpoint node(NodeId id, TlsFiles tls, NodeEndpoint... relays)
+    private RelayedEndpoint disk(DiskId id, TlsFiles tls, DiskEndpoint... relays)
             throws IOException {
-        return node(id, tls, tls, relays);
+        return disk(id, tls, tls, relays);
     }
 
     /**
@@ -312,12 +312,12 @@ class RelayTest {
      * @param relayTls credentials presented to relays
      * @param serverTls credentials presented to clients
      */
-    private RelayedEndpoint node(
-            NodeId id, TlsFiles relayTls, TlsFiles serverTls, NodeEndpoint... relays)
+    private RelayedEndpoint disk(
+            DiskId id, TlsFiles relayTls, TlsFiles serverTls, DiskEndpoint... relays)
             throws IOException {
         ShardServer server =
                 new ShardServer(
-                        id, new NodeEndpoint("127.0.0.1", 1), shards, SERVER, serverTls, threads);
+                        id, new DiskEndpoint("127.0.0.1", 1), shards, SERVER, serverTls, threads);
         open.add(server);
         RelayedEndpoint node =
                 new RelayedEndpoint(
@@ -338,14 +338,14 @@ class RelayTest {
         return created;
     }
 
-    private CompletableFuture<Void> put(NodeEndpoint endpoint, int number, byte[] bytes) {
+    private CompletableFuture<Void> put(DiskEndpoint endpoint, int number, byte[] bytes) {
         ByteBuf payload = ByteBufAllocator.DEFAULT.directBuffer().writeBytes(bytes);
-        return client.put(NODE, endpoint, shard(number), payload, Blake3.hash(bytes));
+        return client.put(DISK, endpoint, shard(number), payload, Blake3.hash(bytes));
     }
 
-    private byte[] get(NodeEndpoint endpoint, int number, int lengthBytes) throws Exception {
+    private byte[] get(DiskEndpoint endpoint, int number, int lengthBytes) throws Exception {
         ByteBuf got =
-                client.get(NODE, endpoint, shard(number), 0, lengthBytes).get(20, TimeUnit.SECONDS);
+                client.get(DISK, endpoint, shard(number), 0, lengthBytes).get(20, TimeUnit.SECONDS);
         byte[] bytes = new byte[got.readableBytes()];
         got.readBytes(bytes).release();
         return bytes;
@@ -359,9 +359,9 @@ class RelayTest {
         return Awaitility.await().atMost(Duration.ofSeconds(20));
     }
 
-    private static NodeEndpoint freeEndpoint() throws IOException {
+    private static DiskEndpoint freeEndpoint() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new NodeEndpoint("127.0.0.1", socket.getLocalPort());
+            return new DiskEndpoint("127.0.0.1", socket.getLocalPort());
         }
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.shardstore.hash.Blake3;
@@ -84,7 +84,7 @@ class ServerConnectionTest {
         opened.config().setAllocator(alloc);
         ShardServerContext scope =
                 new ShardServerContext(
-                        new NodeId("n1"),
+                        new DiskId("n1"),
                         shards,
                         limits,
                         ServerTransports.both(),

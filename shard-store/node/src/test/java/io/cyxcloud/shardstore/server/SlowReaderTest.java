@@ -3,8 +3,8 @@ package io.cyxcloud.shardstore.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
@@ -66,8 +66,8 @@ class SlowReaderTest {
         address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         server =
                 new ShardServer(
-                        new NodeId("n1"),
-                        new NodeEndpoint("127.0.0.1", port),
+                        new DiskId("n1"),
+                        new DiskEndpoint("127.0.0.1", port),
                         shards,
                         LIMITS,
                         tls,

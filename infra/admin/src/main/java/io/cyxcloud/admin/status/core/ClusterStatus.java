@@ -1,10 +1,10 @@
 package io.cyxcloud.admin.status.core;
 
-import io.cyxcloud.backup.purge.core.PendingErasures;
+import io.cyxcloud.backup.purge.core.PendingPurges;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.placement.selection.core.Protection;
 import io.cyxcloud.placement.selection.core.StoredSchemes;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param atMs the time of the snapshot, in Unix ms
  * @param redundancy null if the metadata service did not respond
  * @param stored null if the metadata service did not respond
- * @param erasures null if the metadata service did not respond
+ * @param purges null if the metadata service did not respond
  * @param rebuiltInMinute shards rebuilt in the last minute
  * @param failedInMinute repair attempts that failed in the last minute
  * @param log the last status of the checkpoint leader
@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
 public record ClusterStatus(
         long atMs,
         ClusterMap map,
-        List<NodeStatus> nodes,
+        List<DiskStatus> disks,
         @Nullable RedundancySummary redundancy,
         @Nullable StoredTotals stored,
-        @Nullable PendingErasures erasures,
+        @Nullable PendingPurges purges,
         List<RepairInFlight> repairs,
         long rebuiltInMinute,
         long failedInMinute,
@@ -46,7 +46,7 @@ public record ClusterStatus(
         HealthVerdict findings,
         HealthVerdict roles) {
     public ClusterStatus {
-        nodes = List.copyOf(nodes);
+        disks = List.copyOf(disks);
         repairs = List.copyOf(repairs);
         alerts = List.copyOf(alerts);
     }
@@ -77,7 +77,7 @@ public record ClusterStatus(
     }
 
     public HealthVerdict verdict() {
-        if (isStale() && nodes.isEmpty()) {
+        if (isStale() && disks.isEmpty()) {
             return findings.with(alerts);
         }
         List<String> unknown =
@@ -85,21 +85,21 @@ public record ClusterStatus(
                         ? List.of(
                                 "the log's redundancy is unknown: its controller did not describe the replicas")
                         : List.of();
-        return findings.and(HealthVerdict.of(map, nodes, redundancy))
+        return findings.and(HealthVerdict.of(map, disks, redundancy))
                 .and(HealthVerdict.of(List.of(), unknown))
                 .with(alerts)
                 .and(roles);
     }
 
-    /** Returns the bytes used on the nodes whose space is known. */
+    /** Returns the bytes used on the disks whose space is known. */
     public long usedBytes() {
-        return nodes.stream()
-                .filter(node -> node.freeBytes() >= 0)
-                .mapToLong(NodeStatus::usedBytes)
+        return disks.stream()
+                .filter(disk -> disk.freeBytes() >= 0)
+                .mapToLong(DiskStatus::usedBytes)
                 .sum();
     }
 
-    /** Returns the bytes that the nodes use or can still fill. Other files do not count. */
+    /** Returns the bytes that the disks use or can still fill. Other files do not count. */
     public long capacityBytes() {
         return fileSystemBytes().values().stream().mapToLong(Long::longValue).sum();
     }
@@ -111,31 +111,31 @@ public record ClusterStatus(
         // A disk that is away must not make the others look useless.
         return Protection.of(
                 map,
-                node ->
+                disk ->
                         known.getOrDefault(
-                                fileSystem(node), Math.min(largest, node.capacityBytes())));
+                                fileSystem(disk), Math.min(largest, disk.capacityBytes())));
     }
 
     /** Describes the scheme, the capacity and what may fail, one sentence per line. */
     public List<String> summary() {
         List<String> lines = new ArrayList<>(List.of(Tolerance.of(this).statement()));
-        if (!nodes.isEmpty()) {
+        if (!disks.isEmpty()) {
             lines.addAll(protection().lines());
         }
         return lines;
     }
 
-    /** Nodes on one file system each report all of its free space. */
+    /** Disks on one file system each report all of its free space. */
     private Map<Object, Long> fileSystemBytes() {
-        List<NodeStatus> known = nodes.stream().filter(node -> node.freeBytes() >= 0).toList();
+        List<DiskStatus> known = disks.stream().filter(disk -> disk.freeBytes() >= 0).toList();
         Map<Object, Long> bytes = new HashMap<>();
-        known.forEach(node -> bytes.merge(fileSystem(node.info()), node.freeBytes(), Math::max));
-        known.forEach(node -> bytes.merge(fileSystem(node.info()), node.usedBytes(), Long::sum));
+        known.forEach(disk -> bytes.merge(fileSystem(disk.info()), disk.freeBytes(), Math::max));
+        known.forEach(disk -> bytes.merge(fileSystem(disk.info()), disk.usedBytes(), Long::sum));
         return bytes;
     }
 
-    private static Object fileSystem(NodeInfo node) {
-        return node.location().fileSystem().isEmpty() ? node.id() : node.location();
+    private static Object fileSystem(DiskInfo disk) {
+        return disk.location().fileSystem().isEmpty() ? disk.id() : disk.location();
     }
 
     /** Returns the bytes in each scheme; none if the metadata service did not respond. */

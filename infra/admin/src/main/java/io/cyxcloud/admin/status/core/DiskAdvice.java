@@ -2,15 +2,15 @@ package io.cyxcloud.admin.status.core;
 
 import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.machine.core.DiskName;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Advises the operator of a cluster of servers on pulling a disk. All methods are pure. */
 public final class DiskAdvice {
-    /** The time within which chunk partitions normally learn of a removed node. */
+    /** The time within which chunk partitions normally learn of a removed disk. */
     private static final long BROADCAST_MS = 5_000;
 
     private static final int LOG_REPLICAS_MIN = 3;
@@ -29,10 +29,10 @@ public final class DiskAdvice {
                 obstacle(status.map(), status.redundancy(), status.logReplicas(), status.atMs())
                         .or(() -> status.findings().reasons().stream().findFirst())
                         .or(() ->
-                                status.nodes().stream()
-                                        .filter(node ->
-                                                node.isUnchecked() || node.isCheckingShards())
-                                        .map(node -> node.info().id() + " is checking its shards")
+                                status.disks().stream()
+                                        .filter(disk ->
+                                                disk.isUnchecked() || disk.isCheckingShards())
+                                        .map(disk -> disk.info().id() + " is checking its shards")
                                         .findFirst())
                         .map(why ->
                                 new Pulling(false, "Do not pull a working disk now: " + why + "."))
@@ -48,19 +48,19 @@ public final class DiskAdvice {
         if (chunks == null || log == null) {
             return Optional.of("the redundancy is unknown");
         }
-        for (NodeInfo node : map.nodes()) {
-            if (node.health() == NodeHealth.FAILED || node.health() == NodeHealth.SUSPECTED) {
-                return Optional.of(node.id() + " is down");
+        for (DiskInfo disk : map.disks()) {
+            if (disk.health() == DiskHealth.FAILED || disk.health() == DiskHealth.SUSPECTED) {
+                return Optional.of(disk.id() + " is down");
             }
             // Its shards still count as available, although its disk may be gone.
-            if (node.health() == NodeHealth.DEGRADED && !node.full()) {
-                return Optional.of(node.id() + " has a disk problem");
+            if (disk.health() == DiskHealth.DEGRADED && !disk.full()) {
+                return Optional.of(disk.id() + " has a disk problem");
             }
-            AdminState state = node.adminState();
-            if (node.health() == NodeHealth.OFFLINE
+            AdminState state = disk.adminState();
+            if (disk.health() == DiskHealth.OFFLINE
                     && state != null
                     && state.atMs() + BROADCAST_MS > nowMs - chunks.ageMs()) {
-                return Optional.of("the shards have not been counted since " + node.id() + " left");
+                return Optional.of("the shards have not been counted since " + disk.id() + " left");
             }
         }
         if (chunks.degradedCount() + chunks.lostCount() > 0) {
@@ -77,8 +77,8 @@ public final class DiskAdvice {
     }
 
     static boolean isOfServers(ClusterMap map) {
-        return !map.nodes().isEmpty()
-                && map.nodes().stream()
-                        .allMatch(node -> DiskName.parse(node.id().value()).isPresent());
+        return !map.disks().isEmpty()
+                && map.disks().stream()
+                        .allMatch(disk -> DiskName.parse(disk.id().value()).isPresent());
     }
 }

@@ -2,7 +2,7 @@ package io.cyxcloud.admin.status.core;
 
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.events.value.DiskHealth;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.selection.core.StandardClass;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ public record HealthVerdict(State state, List<String> reasons) {
     public static final HealthVerdict HEALTHY = new HealthVerdict(State.HEALTHY, List.of());
 
     /**
-     * A node that is fuller than this needs attention, because the other nodes are filling up too.
+     * A disk that is fuller than this needs attention, because the other disks are filling up too.
      */
     static final double FILL_MAX = 0.9;
 
@@ -59,7 +59,7 @@ public record HealthVerdict(State state, List<String> reasons) {
      * @param redundancy null if the metadata service did not respond
      */
     public static HealthVerdict of(
-            ClusterMap map, List<NodeStatus> nodes, @Nullable RedundancySummary redundancy) {
+            ClusterMap map, List<DiskStatus> disks, @Nullable RedundancySummary redundancy) {
         List<String> critical = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
         if (redundancy == null) {
@@ -77,38 +77,38 @@ public record HealthVerdict(State state, List<String> reasons) {
                     "chunk is missing shards",
                     "chunks are missing shards");
         }
-        if (nodes.isEmpty()) {
+        if (disks.isEmpty()) {
             critical.add("no disks are known");
         }
-        checkWritable(map, nodes.size(), critical);
-        add(warnings, in(nodes, NodeHealth.FAILED), "disk has failed", "disks have failed");
-        add(warnings, in(nodes, NodeHealth.SUSPECTED), "disk is silent", "disks are silent");
-        // Full nodes have their own alert.
-        List<NodeStatus> degraded =
-                in(nodes, NodeHealth.DEGRADED).filter(node -> !node.info().full()).toList();
+        checkWritable(map, disks.size(), critical);
+        add(warnings, in(disks, DiskHealth.FAILED), "disk has failed", "disks have failed");
+        add(warnings, in(disks, DiskHealth.SUSPECTED), "disk is silent", "disks are silent");
+        // Full disks have their own alert.
+        List<DiskStatus> degraded =
+                in(disks, DiskHealth.DEGRADED).filter(disk -> !disk.info().full()).toList();
         add(
                 warnings,
-                degraded.stream().filter(node -> !node.problem().isEmpty()),
+                degraded.stream().filter(disk -> !disk.problem().isEmpty()),
                 "disk is unhealthy",
                 "disks are unhealthy");
         add(
                 warnings,
-                degraded.stream().filter(node -> node.problem().isEmpty()),
+                degraded.stream().filter(disk -> disk.problem().isEmpty()),
                 "disk is slow or unreachable",
                 "disks are slow or unreachable");
         add(
                 warnings,
-                nodes.stream().filter(node -> node.usedFraction() > FILL_MAX),
+                disks.stream().filter(disk -> disk.usedFraction() > FILL_MAX),
                 "disk is more than 90 % full",
                 "disks are more than 90 % full");
         add(
                 warnings,
-                nodes.stream().filter(NodeStatus::isUnchecked),
+                disks.stream().filter(DiskStatus::isUnchecked),
                 "disk has not confirmed its shards yet",
                 "disks have not confirmed their shards yet");
-        for (NodeStatus node : nodes) {
-            if (node.isCheckingShards()) {
-                warnings.add(node.info().id() + " has damaged files, and is checking its shards");
+        for (DiskStatus disk : disks) {
+            if (disk.isCheckingShards()) {
+                warnings.add(disk.info().id() + " has damaged files, and is checking its shards");
             }
         }
         return of(critical, warnings);
@@ -150,7 +150,7 @@ public record HealthVerdict(State state, List<String> reasons) {
     private static void checkWritable(ClusterMap map, int members, List<String> critical) {
         StorageClass standard = StandardClass.of(map);
         int needed = standard.scheme().writeQuorum();
-        int usable = StandardClass.storableShards(map, node -> node.health().acceptsShards());
+        int usable = StandardClass.storableShards(map, disk -> disk.health().acceptsShards());
         if (members > 0 && usable < needed) {
             critical.add(
                     "%d disks accept shards: a write of class %s needs %d"
@@ -159,13 +159,13 @@ public record HealthVerdict(State state, List<String> reasons) {
         }
     }
 
-    private static Stream<NodeStatus> in(List<NodeStatus> nodes, NodeHealth health) {
-        return nodes.stream().filter(node -> node.info().health() == health);
+    private static Stream<DiskStatus> in(List<DiskStatus> disks, DiskHealth health) {
+        return disks.stream().filter(disk -> disk.info().health() == health);
     }
 
     private static void add(
-            List<String> reasons, Stream<NodeStatus> nodes, String one, String many) {
-        List<String> ids = nodes.map(node -> node.info().id().value()).toList();
+            List<String> reasons, Stream<DiskStatus> disks, String one, String many) {
+        List<String> ids = disks.map(disk -> disk.info().id().value()).toList();
         String names = ids.size() > NAMES_MAX ? "" : ": " + String.join(", ", ids);
         add(reasons, ids.size(), one + names, many + names);
     }

@@ -1,7 +1,7 @@
 package io.cyxcloud.admin.status.core;
 
-import io.cyxcloud.events.node.RoleReport;
-import io.cyxcloud.events.node.RoleReport.RoleReadiness;
+import io.cyxcloud.events.disk.RoleReport;
+import io.cyxcloud.events.disk.RoleReport.RoleReadiness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.cyxcloud.admin.status.core;
 
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.FailureDomain;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.machine.core.DiskName;
 import io.cyxcloud.placement.selection.core.Protection;
 import io.cyxcloud.placement.selection.core.Protection.Domains;
@@ -31,12 +31,12 @@ public record Tolerance(List<Domains> domains, String statement) {
         RedundancySummary chunks = status.redundancy();
         LogRedundancy log = status.logReplicas();
         ClusterMap map = status.map();
-        List<NodeInfo> members = StandardClass.members(map);
+        List<DiskInfo> members = StandardClass.members(map);
         if (chunks == null || log == null || status.isStale() || members.isEmpty()) {
             return new Tolerance(
                     List.of(), "What may fail is unknown. Assume that there is no redundancy.");
         }
-        if (chunks.chunkCount() > 0 && status.nodes().stream().anyMatch(NodeStatus::isUnchecked)) {
+        if (chunks.chunkCount() > 0 && status.disks().stream().anyMatch(DiskStatus::isUnchecked)) {
             return UNCONFIRMED;
         }
         List<Domains> domains = new ArrayList<>();
@@ -47,7 +47,7 @@ public record Tolerance(List<Domains> domains, String statement) {
             int data = Math.min(shardsSurvive(status, chunks, layout), log.dataSurvives(place));
             long unwritable =
                     members.stream()
-                            .filter(node -> !node.health().acceptsShards())
+                            .filter(disk -> !disk.health().acceptsShards())
                             .map(kind::nameOf)
                             .distinct()
                             .count();
@@ -67,7 +67,7 @@ public record Tolerance(List<Domains> domains, String statement) {
         if (domains.getFirst().dataSurvives() == 0
                 && members.size() > 1
                 && chunks.lostCount() == 0
-                && status.nodes().stream().anyMatch(NodeStatus::isCheckingShards)) {
+                && status.disks().stream().anyMatch(DiskStatus::isCheckingShards)) {
             return UNCONFIRMED;
         }
         String scope =
@@ -83,9 +83,9 @@ public record Tolerance(List<Domains> domains, String statement) {
         FailureDomain kind = layout.kind();
         int doubtful =
                 (int)
-                        status.nodes().stream()
+                        status.disks().stream()
                                 .filter(Tolerance::isDoubtful)
-                                .map(node -> kind.nameOf(node.info()))
+                                .map(disk -> kind.nameOf(disk.info()))
                                 .distinct()
                                 .count();
         return chunks.all().stream()
@@ -94,13 +94,13 @@ public record Tolerance(List<Domains> domains, String statement) {
                 .reduce(layout.dataSurvives(), Math::min);
     }
 
-    /** The shards of such a node still count as available. */
-    private static boolean isDoubtful(NodeStatus status) {
-        NodeInfo node = status.info();
+    /** The shards of such a disk still count as available. */
+    private static boolean isDoubtful(DiskStatus status) {
+        DiskInfo disk = status.info();
         return status.isCheckingShards()
-                || node.health() == NodeHealth.SUSPECTED
-                || node.health() == NodeHealth.MAINTENANCE
-                || (node.health() == NodeHealth.DEGRADED && !node.full());
+                || disk.health() == DiskHealth.SUSPECTED
+                || disk.health() == DiskHealth.MAINTENANCE
+                || (disk.health() == DiskHealth.DEGRADED && !disk.full());
     }
 
     /** Brokers that are run separately count as one rack and one datacenter. */
@@ -111,18 +111,18 @@ public record Tolerance(List<Domains> domains, String statement) {
             case HOST -> replica.host();
             case RACK, DATACENTER ->
                     StandardClass.members(map).stream()
-                            .filter(node -> isOnMachineOf(replica, node))
+                            .filter(disk -> isOnMachineOf(replica, disk))
                             .map(kind::nameOf)
                             .findFirst()
                             .orElse("");
         };
     }
 
-    /** A metadata disk has no node of its own. */
-    private static boolean isOnMachineOf(LogRedundancy.Replica replica, NodeInfo node) {
+    /** A metadata disk is not in the cluster map. */
+    private static boolean isOnMachineOf(LogRedundancy.Replica replica, DiskInfo disk) {
         Optional<Integer> machine = DiskName.parse(replica.name()).map(DiskName::machine);
         return machine.isPresent()
-                && machine.equals(DiskName.parse(node.id().value()).map(DiskName::machine));
+                && machine.equals(DiskName.parse(disk.id().value()).map(DiskName::machine));
     }
 
     private static String describe(

@@ -8,17 +8,17 @@ import io.cyxcloud.admin.status.core.HealthVerdict.State;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.FailureDomain;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.placement.chunk.core.ChunkTally;
-import io.cyxcloud.placement.chunk.core.UnavailableNodes;
+import io.cyxcloud.placement.chunk.core.UnavailableDisks;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.ChunkShape;
 import io.cyxcloud.testkit.RecordCopy;
@@ -158,26 +158,26 @@ class ClusterStatusTest {
      * shard of 10 bytes each, and all have 60 of 1,000 bytes free.
      */
     private ClusterStatus status(String disks, int k, int m, int shards) {
-        List<NodeStatus> nodes = new ArrayList<>();
+        List<DiskStatus> nodes = new ArrayList<>();
         for (int i = 0; i < disks.length(); i++) {
             String host = "m" + (Character.toLowerCase(disks.charAt(i)) - 'a' + 1);
             boolean silent = Character.isUpperCase(disks.charAt(i));
             var info =
-                    new NodeInfo(
-                            new NodeId(host + "-d" + (i + 1)),
-                            new NodeLocation("dc", hasRacks ? host : "r", host, fileSystem),
-                            new NodeEndpoint(host, 1),
+                    new DiskInfo(
+                            new DiskId(host + "-d" + (i + 1)),
+                            new DiskLocation("dc", hasRacks ? host : "r", host, fileSystem),
+                            new DiskEndpoint(host, 1),
                             1_000,
-                            silent ? NodeHealth.SUSPECTED : NodeHealth.HEALTHY);
+                            silent ? DiskHealth.SUSPECTED : DiskHealth.HEALTHY);
             nodes.add(
-                    new NodeStatus(
+                    new DiskStatus(
                             info,
                             heartbeats.apply(
-                                    NodeSpaceTest.heartbeat(i, i < shards ? 10 : 0, 60, "")),
+                                    DiskSpaceTest.heartbeat(i, i < shards ? 10 : 0, 60, "")),
                             0,
                             i == checkingDisk));
         }
-        ChunkTally tally = new ChunkTally(nodes.stream().map(NodeStatus::info).toList());
+        ChunkTally tally = new ChunkTally(nodes.stream().map(DiskStatus::info).toList());
         var shape =
                 new ChunkShape(
                         "STANDARD",
@@ -195,10 +195,10 @@ class ClusterStatusTest {
                         .toList();
         tally.add(
                 new ChunkRow(shape, holders, k + m, false, null, false).withOverdue(true),
-                UnavailableNodes.NONE);
+                UnavailableDisks.NONE);
         return new ClusterStatus(
                 0,
-                new ClusterMap(1, nodes.stream().map(NodeStatus::info).toList()),
+                new ClusterMap(1, nodes.stream().map(DiskStatus::info).toList()),
                 nodes,
                 RedundancySummary.of(tally.counts(), 0),
                 null,

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
@@ -36,7 +36,7 @@ class DiskAdviceTest {
 
     @Test
     void theNextDiskWaitsForADiskThatDoesNotRespond() {
-        var map = new ClusterMap(1, List.of(node("m1-d1", NodeHealth.DEGRADED, null)));
+        var map = new ClusterMap(1, List.of(disk("m1-d1", DiskHealth.DEGRADED, null)));
         assertThat(DiskAdvice.obstacle(map, RedundancySummary.of(List.of(), 0), log(3), NOW_MS))
                 .contains("m1-d1 has a disk problem");
     }
@@ -44,7 +44,7 @@ class DiskAdviceTest {
     private static Optional<String> obstacle(
             long countAgeMs, int parityShards, int availableCount, int replicaCount) {
         AdminState removed = new AdminState(AdminStateKind.REMOVED, 1, NOW_MS - 60_000, 0);
-        var map = new ClusterMap(1, List.of(node("m1-d1", NodeHealth.OFFLINE, removed)));
+        var map = new ClusterMap(1, List.of(disk("m1-d1", DiskHealth.OFFLINE, removed)));
         var coding =
                 new ChunkCoding(
                         "STANDARD", RedundancyScheme.reedSolomon(1, parityShards), List.of());
@@ -54,10 +54,10 @@ class DiskAdviceTest {
                 map, RedundancySummary.of(List.of(count), countAgeMs), log(replicaCount), NOW_MS);
     }
 
-    private static NodeInfo node(String disk, NodeHealth health, @Nullable AdminState state) {
-        var location = new NodeLocation("dc1", "r1", disk.substring(0, 2), "");
-        return new NodeInfo(
-                new NodeId(disk), location, new NodeEndpoint("host", 1), 1, health, state);
+    private static DiskInfo disk(String disk, DiskHealth health, @Nullable AdminState state) {
+        var location = new DiskLocation("dc1", "r1", disk.substring(0, 2), "");
+        return new DiskInfo(
+                new DiskId(disk), location, new DiskEndpoint("host", 1), 1, health, state);
     }
 
     private static LogRedundancy log(int replicaCount) {

@@ -3,8 +3,8 @@ package io.cyxcloud.admin.status.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.admin.status.core.HealthVerdict.State;
-import io.cyxcloud.events.node.RoleReport;
-import io.cyxcloud.events.node.RoleReport.RoleReadiness;
+import io.cyxcloud.events.disk.RoleReport;
+import io.cyxcloud.events.disk.RoleReport.RoleReadiness;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

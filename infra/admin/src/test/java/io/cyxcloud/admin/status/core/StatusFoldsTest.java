@@ -3,9 +3,9 @@ package io.cyxcloud.admin.status.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.admin.status.core.HealthVerdict.State;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.AlertKind;
-import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent.RepairCancelled;
 import io.cyxcloud.events.repair.RepairEvent.RepairFailed;
@@ -13,11 +13,11 @@ import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
@@ -43,13 +43,13 @@ class StatusFoldsTest {
 
     @Test
     void damageIsReportedUntilACountIncludesIt() {
-        NodesFold fold = new NodesFold();
-        fold.apply(map(1, 1, NodeHealth.HEALTHY));
+        DisksFold fold = new DisksFold();
+        fold.apply(map(1, 1, DiskHealth.HEALTHY));
         fold.apply(RecordCopy.with(heartbeat(0, 1), "scrubPermille", Heartbeat.SUSPECT), T);
-        assertThat(fold.nodes(0)).allMatch(NodeStatus::isCheckingShards);
+        assertThat(fold.disks(0)).allMatch(DiskStatus::isCheckingShards);
         fold.apply(heartbeat(0, 1), T + 1_000);
-        assertThat(fold.nodes(1_001)).allMatch(NodeStatus::isCheckingShards);
-        assertThat(fold.nodes(999)).noneMatch(NodeStatus::isCheckingShards);
+        assertThat(fold.disks(1_001)).allMatch(DiskStatus::isCheckingShards);
+        assertThat(fold.disks(999)).noneMatch(DiskStatus::isCheckingShards);
     }
 
     @Test
@@ -70,27 +70,27 @@ class StatusFoldsTest {
     }
 
     @Test
-    void aNodeIsShownWithItsLastHeartbeat() {
-        NodesFold fold = new NodesFold();
-        fold.apply(map(2, 3, NodeHealth.HEALTHY));
+    void aDiskIsShownWithItsLastHeartbeat() {
+        DisksFold fold = new DisksFold();
+        fold.apply(map(2, 3, DiskHealth.HEALTHY));
         fold.apply(heartbeat(1, 10), T);
         fold.apply(heartbeat(1, 25), T + 1_000);
-        fold.apply(heartbeat(7, 99), T); // This node is not a member yet.
-        assertThat(fold.nodes()).extracting(NodeStatus::usedBytes).containsExactly(0L, 25L, 0L);
-        assertThat(fold.nodes().get(1).lastHeartbeatMs()).isEqualTo(T + 1_000);
-        assertThat(fold.nodes().get(1).usedFraction()).isEqualTo(0.25);
+        fold.apply(heartbeat(7, 99), T); // This disk is not a member yet.
+        assertThat(fold.disks()).extracting(DiskStatus::usedBytes).containsExactly(0L, 25L, 0L);
+        assertThat(fold.disks().get(1).lastHeartbeatMs()).isEqualTo(T + 1_000);
+        assertThat(fold.disks().get(1).usedFraction()).isEqualTo(0.25);
     }
 
     @Test
-    void ignoresOlderMapAndDropsDepartedNodes() {
-        NodesFold fold = new NodesFold();
-        fold.apply(map(5, 3, NodeHealth.HEALTHY));
+    void ignoresOlderMapAndDropsDepartedDisks() {
+        DisksFold fold = new DisksFold();
+        fold.apply(map(5, 3, DiskHealth.HEALTHY));
         fold.apply(heartbeat(2, 10), T);
-        fold.apply(map(4, 1, NodeHealth.FAILED));
-        assertThat(fold.nodes()).hasSize(3);
-        fold.apply(map(6, 2, NodeHealth.HEALTHY));
-        fold.apply(map(7, 3, NodeHealth.HEALTHY));
-        assertThat(fold.nodes().get(2).heartbeat()).isNull();
+        fold.apply(map(4, 1, DiskHealth.FAILED));
+        assertThat(fold.disks()).hasSize(3);
+        fold.apply(map(6, 2, DiskHealth.HEALTHY));
+        fold.apply(map(7, 3, DiskHealth.HEALTHY));
+        assertThat(fold.disks().get(2).heartbeat()).isNull();
     }
 
     @Test
@@ -98,14 +98,14 @@ class StatusFoldsTest {
         RepairsFold fold = new RepairsFold();
         fold.apply(command(1, 1, 0, 3));
         assertThat(fold.inFlight(T)).hasSize(1);
-        fold.apply(new ShardRelocated(shard(1, 0), node(1), node(2), T + 5));
+        fold.apply(new ShardRelocated(shard(1, 0), disk(1), disk(2), T + 5));
         assertThat(fold.inFlight(T))
                 .singleElement()
                 .satisfies(repair ->
                         assertThat(repair.targets())
                                 .extracting(ShardTarget::index)
                                 .containsExactly(3));
-        fold.apply(new RepairFailed(shard(1, 3), node(3), 1, "no room", T + 6));
+        fold.apply(new RepairFailed(shard(1, 3), disk(3), 1, "no room", T + 6));
         assertThat(fold.inFlight(T)).isEmpty();
         assertThat(fold.rebuiltInMinute(T + 10)).isEqualTo(1);
         assertThat(fold.failedInMinute(T + 10)).isEqualTo(1);
@@ -115,8 +115,8 @@ class StatusFoldsTest {
     @Test
     void earlyOutcomeEndsOnlyItsOwnCommand() {
         RepairsFold fold = new RepairsFold();
-        fold.apply(new ShardRelocated(shard(1, 0), node(1), node(0), T + 5));
-        fold.apply(new RepairFailed(shard(2, 0), node(0), 1, "no room", T - 5));
+        fold.apply(new ShardRelocated(shard(1, 0), disk(1), disk(0), T + 5));
+        fold.apply(new RepairFailed(shard(2, 0), disk(0), 1, "no room", T - 5));
 
         fold.apply(command(1, 1, 0));
         fold.apply(command(2, 2, 0));
@@ -148,9 +148,9 @@ class StatusFoldsTest {
             } else {
                 fold.apply(
                         switch (random.nextInt(3)) {
-                            case 0 -> new ShardRelocated(shard(chunk, index), node(0), node(1), T);
-                            case 1 -> new RepairFailed(shard(chunk, index), node(1), 1, "", T);
-                            default -> new RepairCancelled(shard(chunk, index), node(1), 1, "", T);
+                            case 0 -> new ShardRelocated(shard(chunk, index), disk(0), disk(1), T);
+                            case 1 -> new RepairFailed(shard(chunk, index), disk(1), 1, "", T);
+                            default -> new RepairCancelled(shard(chunk, index), disk(1), 1, "", T);
                         });
                 model.getOrDefault(chunk, new ArrayList<>()).remove(Integer.valueOf(index));
             }
@@ -214,56 +214,56 @@ class StatusFoldsTest {
 
     @Test
     void isHealthyAtFullRedundancy() {
-        assertThat(verdict(NodeHealth.HEALTHY, 14, count("STANDARD", 14, 14, 4, 3)))
+        assertThat(verdict(DiskHealth.HEALTHY, 14, count("STANDARD", 14, 14, 4, 3)))
                 .isEqualTo(new HealthVerdict(State.HEALTHY, List.of()));
     }
 
     @Test
-    void fewerShardsOrNodesAreDegradedAndLostChunksUnavailable() {
-        assertThat(verdict(NodeHealth.HEALTHY, 14, count("STANDARD", 14, 12, 2, 3)))
+    void fewerShardsOrDisksAreDegradedAndLostChunksUnavailable() {
+        assertThat(verdict(DiskHealth.HEALTHY, 14, count("STANDARD", 14, 12, 2, 3)))
                 .isEqualTo(
                         new HealthVerdict(State.DEGRADED, List.of("3 chunks are missing shards")));
-        assertThat(verdict(NodeHealth.FAILED, 14, count("STANDARD", 14, 14, 4, 3)))
+        assertThat(verdict(DiskHealth.FAILED, 14, count("STANDARD", 14, 14, 4, 3)))
                 .isEqualTo(new HealthVerdict(State.DEGRADED, List.of("1 disk has failed: n00")));
-        assertThat(verdict(NodeHealth.DEGRADED, 14, count("STANDARD", 14, 14, 4, 3)))
+        assertThat(verdict(DiskHealth.DEGRADED, 14, count("STANDARD", 14, 14, 4, 3)))
                 .isEqualTo(
                         new HealthVerdict(
                                 State.DEGRADED, List.of("1 disk is slow or unreachable: n00")));
-        assertThat(verdict(NodeHealth.HEALTHY, 14, count("STANDARD", 14, 9, -1, 1)))
+        assertThat(verdict(DiskHealth.HEALTHY, 14, count("STANDARD", 14, 9, -1, 1)))
                 .isEqualTo(new HealthVerdict(State.UNAVAILABLE, List.of("1 chunk cannot be read")));
     }
 
     @Test
     void isUnavailableWithoutWriteQuorumOrCounts() {
-        NodesFold fold = new NodesFold();
-        fold.apply(new ClusterMap(1, nodes(14, 10)));
+        DisksFold fold = new DisksFold();
+        fold.apply(new ClusterMap(1, disks(14, 10)));
         assertThat(
                         HealthVerdict.of(
                                         fold.map(),
-                                        fold.nodes(),
+                                        fold.disks(),
                                         RedundancySummary.of(List.of(), 0))
                                 .reasons())
                 .first()
                 .isEqualTo("10 disks accept shards: a write of class STANDARD needs 11");
-        assertThat(HealthVerdict.of(fold.map(), fold.nodes(), null).state())
+        assertThat(HealthVerdict.of(fold.map(), fold.disks(), null).state())
                 .isEqualTo(State.UNAVAILABLE);
         assertThat(State.UNAVAILABLE.exitStatus()).isEqualTo(2);
     }
 
     @Test
-    void drainingNodeKeepsClusterHealthy() {
-        assertThat(verdict(NodeHealth.DRAINING, 15, count("STANDARD", 14, 14, 4, 3)).state())
+    void drainingDiskKeepsClusterHealthy() {
+        assertThat(verdict(DiskHealth.DRAINING, 15, count("STANDARD", 14, 14, 4, 3)).state())
                 .isEqualTo(State.HEALTHY);
     }
 
-    private static HealthVerdict verdict(NodeHealth firstNodeHealth, int nodes, ChunkCount count) {
-        ClusterMap map = map(1, nodes, firstNodeHealth);
-        NodesFold fold = new NodesFold();
+    private static HealthVerdict verdict(DiskHealth firstDiskHealth, int disks, ChunkCount count) {
+        ClusterMap map = map(1, disks, firstDiskHealth);
+        DisksFold fold = new DisksFold();
         fold.apply(map);
-        for (int i = 0; i < nodes; i++) {
+        for (int i = 0; i < disks; i++) {
             fold.apply(heartbeat(i, 1), T);
         }
-        return HealthVerdict.of(map, fold.nodes(), RedundancySummary.of(List.of(count), 0));
+        return HealthVerdict.of(map, fold.disks(), RedundancySummary.of(List.of(count), 0));
     }
 
     private static ChunkCount count(
@@ -279,32 +279,32 @@ class StatusFoldsTest {
                 List.of());
     }
 
-    private static ClusterMap map(long epoch, int nodes, NodeHealth firstNodeHealth) {
-        List<NodeInfo> all = new ArrayList<>(nodes(nodes, nodes));
-        all.set(0, node(0, firstNodeHealth));
+    private static ClusterMap map(long epoch, int disks, DiskHealth firstDiskHealth) {
+        List<DiskInfo> all = new ArrayList<>(disks(disks, disks));
+        all.set(0, disk(0, firstDiskHealth));
         return new ClusterMap(epoch, all);
     }
 
-    private static List<NodeInfo> nodes(int count, int healthy) {
+    private static List<DiskInfo> disks(int count, int healthy) {
         return IntStream.range(0, count)
-                .mapToObj(i -> node(i, i < healthy ? NodeHealth.HEALTHY : NodeHealth.FAILED))
+                .mapToObj(i -> disk(i, i < healthy ? DiskHealth.HEALTHY : DiskHealth.FAILED))
                 .toList();
     }
 
-    private static NodeInfo node(int number, NodeHealth health) {
-        return new NodeInfo(
-                node(number),
-                new NodeLocation("dc1", "r1"),
-                new NodeEndpoint("127.0.0.1", 7_000 + number),
+    private static DiskInfo disk(int number, DiskHealth health) {
+        return new DiskInfo(
+                disk(number),
+                new DiskLocation("dc1", "r1"),
+                new DiskEndpoint("127.0.0.1", 7_000 + number),
                 100,
                 health);
     }
 
-    private static Heartbeat heartbeat(int node, long used) {
+    private static Heartbeat heartbeat(int disk, long used) {
         return new Heartbeat(
-                node(node),
-                new NodeLocation("dc1", "r1"),
-                new NodeEndpoint("127.0.0.1", 7_000 + node),
+                disk(disk),
+                new DiskLocation("dc1", "r1"),
+                new DiskEndpoint("127.0.0.1", 7_000 + disk),
                 100,
                 used,
                 0,
@@ -328,7 +328,7 @@ class StatusFoldsTest {
     private static RepairScheduled command(int chunk, int attempt, int... indexes) {
         List<ShardTarget> targets = new ArrayList<>();
         for (int index : indexes) {
-            targets.add(new ShardTarget(index, node(index)));
+            targets.add(new ShardTarget(index, disk(index)));
         }
         return RepairScheduled.of(chunk(chunk), targets, "lost", attempt, T, T + LEASE_MS);
     }
@@ -341,7 +341,7 @@ class StatusFoldsTest {
         return new ChunkId(new StreamId(new UUID(1, 2)), index);
     }
 
-    private static NodeId node(int number) {
-        return new NodeId("n%02d".formatted(number));
+    private static DiskId disk(int number) {
+        return new DiskId("n%02d".formatted(number));
     }
 }

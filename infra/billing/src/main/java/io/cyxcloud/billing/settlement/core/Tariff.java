@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The prices paid to node operators, in the ledger's smallest unit.
+ * The prices paid to disk operators, in the ledger's smallest unit.
  *
  * @param gibHour the price of storing one GiB for one hour
  * @param gibOut the price of one GiB read by gateways
@@ -29,14 +29,14 @@ public record Tariff(BigDecimal gibHour, BigDecimal gibOut) {
     /**
      * Returns the amounts owed for a day, summed per wallet and split into batches.
      *
-     * @param wallets the wallet of each node; a node without one is not paid
+     * @param wallets the wallet of each disk; a disk without one is not paid
      */
     public List<List<Transfer>> batches(
             UsageStatement statement, Map<String, String> wallets, int batchSize) {
         Map<String, BigDecimal> owed = new TreeMap<>();
         for (AccountUsage line : statement.lines()) {
             String wallet = wallets.get(line.account());
-            if (line.kind() == AccountKind.NODE && wallet != null) {
+            if (line.kind() == AccountKind.DISK && wallet != null) {
                 owed.merge(wallet, earned(line), BigDecimal::add);
             }
         }

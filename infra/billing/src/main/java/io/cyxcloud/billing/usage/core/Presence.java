@@ -5,7 +5,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The periods during which a bucket or node was present. It counts as present before the first
+ * The periods during which a bucket or disk was present. It counts as present before the first
  * change. Not thread-safe.
  */
 final class Presence {

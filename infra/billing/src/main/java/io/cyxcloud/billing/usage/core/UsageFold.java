@@ -3,12 +3,12 @@ package io.cyxcloud.billing.usage.core;
 import io.cyxcloud.billing.usage.core.UsageMeter.Reading;
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.chunk.ShardEvent;
-import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.value.BucketId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,25 +30,25 @@ public final class UsageFold {
     private final DayRange days;
     private final BucketOwnership buckets;
     private final UsageMeter<BucketId> bucketMeter;
-    private final UsageMeter<NodeId> nodeMeter;
+    private final UsageMeter<DiskId> diskMeter;
     private final BucketStorageFold objects;
-    private final NodeStorageFold shards;
+    private final DiskStorageFold shards;
 
     /**
      * Creates a fold.
      *
      * @param buckets the complete bucket history
-     * @param nodes the complete node history
+     * @param disks the complete disk history
      * @param sizes an empty store
      */
     public UsageFold(
-            DayRange days, BucketOwnership buckets, NodeAvailability nodes, SizeStore sizes) {
+            DayRange days, BucketOwnership buckets, DiskAvailability disks, SizeStore sizes) {
         this.days = days;
         this.buckets = buckets;
         this.bucketMeter = new UsageMeter<>(days, buckets::presence);
-        this.nodeMeter = new UsageMeter<>(days, nodes::presence);
+        this.diskMeter = new UsageMeter<>(days, disks::presence);
         this.objects = new BucketStorageFold(sizes, bucketMeter);
-        this.shards = new NodeStorageFold(sizes, nodeMeter);
+        this.shards = new DiskStorageFold(sizes, diskMeter);
     }
 
     /**
@@ -66,8 +66,8 @@ public final class UsageFold {
                                     of -> bucketMeter.addRequests(of, atMs, 1, request.bytesOut()));
             case AccessRecord _ -> {}
             case Heartbeat heartbeat ->
-                    nodeMeter.addRequests(
-                            heartbeat.node(),
+                    diskMeter.addRequests(
+                            heartbeat.disk(),
                             atMs,
                             heartbeat.gatewayReadCount(),
                             heartbeat.gatewayReadBytes());
@@ -87,11 +87,11 @@ public final class UsageFold {
                     .ifPresent(owner ->
                             tenants.merge(owner, bucketMeter.read(bucket, day), Reading::plus));
         }
-        Map<String, Reading> nodes = new TreeMap<>();
-        nodeMeter.accounts().forEach(node -> nodes.put(node.value(), nodeMeter.read(node, day)));
+        Map<String, Reading> disks = new TreeMap<>();
+        diskMeter.accounts().forEach(disk -> disks.put(disk.value(), diskMeter.read(disk, day)));
         List<AccountUsage> lines = new ArrayList<>();
         add(AccountKind.TENANT, tenants, lines);
-        add(AccountKind.NODE, nodes, lines);
+        add(AccountKind.DISK, disks, lines);
         return new UsageStatement(days.day(day), lines);
     }
 

@@ -49,7 +49,7 @@ class ClosedDaysTest {
     }
 
     private static AccountUsage usage(long byteHours) {
-        return new AccountUsage(AccountKind.NODE, "n1", byteHours, 0, 0);
+        return new AccountUsage(AccountKind.DISK, "n1", byteHours, 0, 0);
     }
 
     private static CommandId command(int number) {

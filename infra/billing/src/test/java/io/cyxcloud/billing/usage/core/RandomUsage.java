@@ -9,11 +9,11 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.NodeEvent;
-import io.cyxcloud.events.node.NodeEvent.NodeFailed;
-import io.cyxcloud.events.node.NodeEvent.NodeJoined;
-import io.cyxcloud.events.node.NodeEvent.NodeReturned;
+import io.cyxcloud.events.disk.DiskEvent;
+import io.cyxcloud.events.disk.DiskEvent.DiskFailed;
+import io.cyxcloud.events.disk.DiskEvent.DiskJoined;
+import io.cyxcloud.events.disk.DiskEvent.DiskReturned;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectContent;
@@ -34,9 +34,9 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
@@ -67,7 +67,7 @@ final class RandomUsage {
     static final int DAYS = 5;
 
     private static final int KEYS = 6;
-    private static final int NODES = 4;
+    private static final int DISKS = 4;
     private static final int STEP_MS_MAX = 900_000;
 
     record TimedEvent(long atMs, Object event) {}
@@ -90,8 +90,8 @@ final class RandomUsage {
 
     private final Map<List<Object>, Long> nullSequences = new HashMap<>();
     private final Map<List<Object>, NavigableSet<Long>> sequences = new HashMap<>();
-    private final Map<NodeId, Map<ShardId, Long>> shards = new HashMap<>();
-    private final Set<NodeId> down = new HashSet<>();
+    private final Map<DiskId, Map<ShardId, Long>> shards = new HashMap<>();
+    private final Set<DiskId> down = new HashSet<>();
     private final Map<Cell, Sum> sums = new HashMap<>();
     private long nowMs = FIRST.beginMs() - 2 * Day.LENGTH_MS;
 
@@ -100,12 +100,12 @@ final class RandomUsage {
 
     RandomUsage(Random random) {
         this.random = random;
-        for (int i = 0; i < KEYS + NODES + 2; i++) {
+        for (int i = 0; i < KEYS + DISKS + 2; i++) {
             partitions.add(new ArrayList<>());
         }
-        for (int i = 0; i < NODES; i++) {
-            NodeEndpoint endpoint = new NodeEndpoint("localhost", 1);
-            add(new NodeJoined(node(i), new NodeLocation("d", "r"), endpoint, 1L << 40, nowMs));
+        for (int i = 0; i < DISKS; i++) {
+            DiskEndpoint endpoint = new DiskEndpoint("localhost", 1);
+            add(new DiskJoined(disk(i), new DiskLocation("d", "r"), endpoint, 1L << 40, nowMs));
         }
         while (nowMs < FIRST.plus(DAYS + 1).beginMs()) {
             step();
@@ -152,9 +152,9 @@ final class RandomUsage {
             long passed = untilMs - nowMs;
             held.forEach((bucket, objects) ->
                     hold(AccountKind.TENANT, owner(bucket), objects.values(), passed));
-            shards.forEach((node, of) -> {
-                if (!down.contains(node)) {
-                    hold(AccountKind.NODE, node.value(), of.values(), passed);
+            shards.forEach((disk, of) -> {
+                if (!down.contains(disk)) {
+                    hold(AccountKind.DISK, disk.value(), of.values(), passed);
                 }
             });
             nowMs = untilMs;
@@ -173,7 +173,7 @@ final class RandomUsage {
     private void step() {
         switch (random.nextInt(12)) {
             case 0 -> bucket();
-            case 1 -> node();
+            case 1 -> disk();
             case 2 -> request();
             case 3 -> heartbeat();
             case 4, 5, 6, 7 -> shard();
@@ -196,14 +196,14 @@ final class RandomUsage {
         add(new BucketCreated(command(), name, created, owner(created), "", nowMs, false));
     }
 
-    private void node() {
-        NodeId node = node(random.nextInt(NODES));
-        add(down.remove(node) ? new NodeReturned(node, nowMs) : fail(node));
+    private void disk() {
+        DiskId disk = disk(random.nextInt(DISKS));
+        add(down.remove(disk) ? new DiskReturned(disk, nowMs) : fail(disk));
     }
 
-    private NodeEvent fail(NodeId node) {
-        down.add(node);
-        return new NodeFailed(node, "silent", nowMs);
+    private DiskEvent fail(DiskId disk) {
+        down.add(disk);
+        return new DiskFailed(disk, "silent", nowMs);
     }
 
     private void request() {
@@ -220,7 +220,7 @@ final class RandomUsage {
             sum.bytes += bytes;
         }
         add(
-                KEYS + NODES,
+                KEYS + DISKS,
                 new AccessRecord(
                         "",
                         nowMs,
@@ -244,17 +244,17 @@ final class RandomUsage {
     }
 
     private void heartbeat() {
-        NodeId node = node(random.nextInt(NODES));
+        DiskId disk = disk(random.nextInt(DISKS));
         int count = random.nextInt(3);
-        Sum sum = sum(AccountKind.NODE, node.value());
+        Sum sum = sum(AccountKind.DISK, disk.value());
         sum.requestCount += count;
         sum.bytes += count * 100L;
         add(
-                KEYS + NODES + 1,
+                KEYS + DISKS + 1,
                 new Heartbeat(
-                        node,
-                        new NodeLocation("d", "r"),
-                        new NodeEndpoint("localhost", 1),
+                        disk,
+                        new DiskLocation("d", "r"),
+                        new DiskEndpoint("localhost", 1),
                         1,
                         0,
                         0,
@@ -276,18 +276,18 @@ final class RandomUsage {
     }
 
     private void shard() {
-        int stream = random.nextInt(NODES);
+        int stream = random.nextInt(DISKS);
         ChunkId chunk = new ChunkId(new StreamId(new UUID(0, stream)), random.nextInt(2));
         ShardId shard = new ShardId(chunk, random.nextInt(3));
-        NodeId node = node(random.nextInt(NODES));
-        Map<ShardId, Long> of = shards.computeIfAbsent(node, _ -> new HashMap<>());
+        DiskId disk = disk(random.nextInt(DISKS));
+        Map<ShardId, Long> of = shards.computeIfAbsent(disk, _ -> new HashMap<>());
         int size = 1 + random.nextInt(100_000);
         ShardEvent event =
                 switch (random.nextInt(6)) {
-                    case 0 -> new ShardDeleted(shard, node, nowMs);
-                    case 1 -> new ShardMissing(shard, node, "reader", nowMs);
-                    case 2 -> new ShardRetired(shard, node, nowMs);
-                    default -> new ShardStored(shard, node, size, Bytes.EMPTY, nowMs);
+                    case 0 -> new ShardDeleted(shard, disk, nowMs);
+                    case 1 -> new ShardMissing(shard, disk, "reader", nowMs);
+                    case 2 -> new ShardRetired(shard, disk, nowMs);
+                    default -> new ShardStored(shard, disk, size, Bytes.EMPTY, nowMs);
                 };
         if (event instanceof ShardStored) {
             of.put(shard, (long) size);
@@ -471,8 +471,8 @@ final class RandomUsage {
         return new UUID(random.nextLong(), random.nextLong());
     }
 
-    private static NodeId node(int number) {
-        return new NodeId("n" + number);
+    private static DiskId disk(int number) {
+        return new DiskId("n" + number);
     }
 
     private void add(int partition, Object event) {
@@ -483,7 +483,7 @@ final class RandomUsage {
         ownerEvents.add(new TimedEvent(nowMs, event));
     }
 
-    private void add(NodeEvent event) {
+    private void add(DiskEvent event) {
         ownerEvents.add(new TimedEvent(nowMs, event));
     }
 }

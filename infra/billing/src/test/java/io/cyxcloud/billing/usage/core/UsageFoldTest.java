@@ -7,7 +7,7 @@ import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
-import io.cyxcloud.events.node.NodeEvent;
+import io.cyxcloud.events.disk.DiskEvent;
 import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.Day;
@@ -92,15 +92,15 @@ class UsageFoldTest {
 
     private List<UsageStatement> fold(RandomUsage usage, DayRange days) {
         BucketOwnership buckets = new BucketOwnership();
-        NodeAvailability nodes = new NodeAvailability();
+        DiskAvailability disks = new DiskAvailability();
         for (TimedEvent at : usage.ownerEvents) {
             switch (at.event()) {
                 case BucketEvent event -> buckets.apply(event, at.atMs());
-                case NodeEvent event -> nodes.apply(event, at.atMs());
+                case DiskEvent event -> disks.apply(event, at.atMs());
                 default -> throw new AssertionError(at);
             }
         }
-        UsageFold fold = new UsageFold(days, buckets, nodes, new InMemorySizes());
+        UsageFold fold = new UsageFold(days, buckets, disks, new InMemorySizes());
         usage.interleaved(random).forEach(at -> fold.apply(at.event(), at.atMs()));
         return fold.statements();
     }
@@ -118,7 +118,7 @@ class UsageFoldTest {
                     100L * i + 50);
         }
         DayRange days = DayRange.of(Day.of(0), Day.of(0));
-        UsageFold fold = new UsageFold(days, buckets, new NodeAvailability(), new InMemorySizes());
+        UsageFold fold = new UsageFold(days, buckets, new DiskAvailability(), new InMemorySizes());
         fold.apply(request(), 60);
         fold.apply(request(), 99);
         fold.apply(request(), 160);
@@ -136,7 +136,7 @@ class UsageFoldTest {
         for (int count = 1; count <= 400; count++) {
             BucketOwnership buckets = new BucketOwnership();
             UsageFold fold =
-                    new UsageFold(days, buckets, new NodeAvailability(), new InMemorySizes());
+                    new UsageFold(days, buckets, new DiskAvailability(), new InMemorySizes());
             for (int i = 0; i < count; i++) {
                 BucketId bucket = new BucketId(new UUID(0, 16L * i * i + i % 16));
                 buckets.apply(new BucketCreated(command, "b", bucket, "o", "", 0, false), i);

@@ -129,13 +129,13 @@ public final class MachineCluster extends TestCluster {
     }
 
     @Override
-    public List<String> nodeNames() {
+    public List<String> diskNames() {
         return disks().stream().map(disk -> disk.name().toString()).toList();
     }
 
     @Override
-    public Path nodeDirectory(String name) {
-        return disks().get(nodeNames().indexOf(name)).shards();
+    public Path diskDirectory(String name) {
+        return disks().get(diskNames().indexOf(name)).shards();
     }
 
     /** Takes a disk away until the result is closed, and waits until the cluster has noticed. */
@@ -147,7 +147,7 @@ public final class MachineCluster extends TestCluster {
 
     /** Takes the named disk away until the result is closed, and returns at once. */
     public AutoCloseable pull(String name) throws IOException {
-        Path root = disks().get(nodeNames().indexOf(name)).root();
+        Path root = disks().get(diskNames().indexOf(name)).root();
         Path away = Files.move(root, root.resolveSibling("pulled-" + root.getFileName()));
         // The server would format a new disk at a path that stays missing.
         Files.createFile(root);

@@ -60,13 +60,13 @@ public final class SeparateRoles extends TestCluster {
             int brokers,
             int placements,
             int gateways,
-            int nodes,
+            int disks,
             int datacenters,
             boolean processes) {
-        public static final Layout FOUR_DATACENTERS = ofNodes(14, 4);
+        public static final Layout FOUR_DATACENTERS = ofRunning(14, 4);
 
-        public static Layout ofNodes(int nodes, int datacenters) {
-            return new Layout(1, 1, 1, nodes, datacenters, false);
+        public static Layout ofRunning(int disks, int datacenters) {
+            return new Layout(1, 1, 1, disks, datacenters, false);
         }
     }
 
@@ -115,7 +115,7 @@ public final class SeparateRoles extends TestCluster {
                                                                                 layout.brokers()
                                                                                         + i)),
                                         "metadata.standbys=" + Math.min(1, layout.placements() - 1),
-                                        "cluster.disksMin=" + layout.nodes(),
+                                        "cluster.disksMin=" + layout.disks(),
                                         "gateway.credentials=" + secrets().credentials(),
                                         "ingest.keyFile=" + secrets().keyFile()));
         plan();
@@ -123,7 +123,7 @@ public final class SeparateRoles extends TestCluster {
                 files.resolve("operator.yaml"), configuration(PeerRole.OPERATOR).toYaml());
     }
 
-    /** Starts a cluster with KEY=VALUE settings, and returns once all nodes have joined. */
+    /** Starts a cluster with KEY=VALUE settings, and returns once all disks have joined. */
     public static SeparateRoles start(Path directory, Layout layout, String... settings)
             throws Exception {
         SeparateRoles cluster = new SeparateRoles(directory, layout, settings);
@@ -233,13 +233,13 @@ public final class SeparateRoles extends TestCluster {
     }
 
     @Override
-    public List<String> nodeNames() {
+    public List<String> diskNames() {
         return names(RoleKind.DISK);
     }
 
     @Override
-    public Path nodeDirectory(String name) {
-        return directory().resolve("nodes").resolve(name);
+    public Path diskDirectory(String name) {
+        return directory().resolve("disks").resolve(name);
     }
 
     /**
@@ -282,7 +282,7 @@ public final class SeparateRoles extends TestCluster {
                     name,
                     "machine.dataDir=" + (i == 0 ? state : state.resolve(name)));
         }
-        for (int i = 0; i < layout.nodes(); i++) {
+        for (int i = 0; i < layout.disks(); i++) {
             String datacenter = "dc" + (i % layout.datacenters() + 1);
             int index = i / layout.datacenters();
             String id = datacenter + "-n" + (index + 1);
@@ -292,7 +292,7 @@ public final class SeparateRoles extends TestCluster {
                     "disk.id=" + id,
                     "machine.datacenter=" + datacenter,
                     "machine.rack=r" + (index % 2 + 1),
-                    "disk.dataDirs=" + nodeDirectory(id));
+                    "disk.dataDirs=" + diskDirectory(id));
         }
         add(RoleKind.REPAIR, "repair", "machine.dataDir=" + state);
         for (int i = 0; i < layout.gateways(); i++) {
@@ -357,16 +357,16 @@ public final class SeparateRoles extends TestCluster {
     private void startInThisProcess() throws Exception {
         ProcessContext connected = connect();
         var _ = LogGuard.declareNewCluster(kafka());
-        // Metadata may wait for a checkpoint from the nodes.
+        // Metadata may wait for a checkpoint from the disks.
         inParallel(
-                Stream.concat(names(RoleKind.METADATA).stream(), nodeNames().stream()).toList(),
+                Stream.concat(names(RoleKind.METADATA).stream(), diskNames().stream()).toList(),
                 this::start);
         inParallel(stopped(), this::start);
         Awaitility.await("all disks")
                 .atMost(TestServer.WAIT_MAX)
                 .until(
                         connected.cluster()::map,
-                        map -> map.healthyCount() + map.fullCount() == layout.nodes());
+                        map -> map.healthyCount() + map.fullCount() == layout.disks());
     }
 
     /** Returns whether a role that has a process passes its readiness check. */

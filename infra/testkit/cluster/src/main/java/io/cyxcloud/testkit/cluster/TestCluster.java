@@ -80,10 +80,10 @@ public abstract sealed class TestCluster implements Closeable
 
     public abstract SecretsDirectory secrets();
 
-    public abstract List<String> nodeNames();
+    public abstract List<String> diskNames();
 
-    /** Returns the directory of a node's shards. */
-    public abstract Path nodeDirectory(String name);
+    /** Returns the directory of a disk's shards. */
+    public abstract Path diskDirectory(String name);
 
     /** Returns the connection settings for the brokers, with the operator's permissions. */
     public KafkaAccess kafka() {
@@ -130,7 +130,7 @@ public abstract sealed class TestCluster implements Closeable
         }
     }
 
-    /** Waits until the cluster map has exactly {@code count} healthy nodes. */
+    /** Waits until the cluster map has exactly {@code count} healthy disks. */
     public void awaitHealthy(int count) {
         try (ClusterView view = new ClusterView(kafka())) {
             Awaitility.await("healthy disks")

@@ -40,7 +40,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The placement service without a broker. The production bucket, object and identity processors
  * apply each command as it is appended, and the production query service and clients read the
- * result. Chunks and nodes are not served. Needs no closing. Thread-safe.
+ * result. Chunks and disks are not served. Needs no closing. Thread-safe.
  */
 public final class InMemoryPlacement implements CommandLog {
     /** More than one, so that listings are merged and bucket rules are broadcast. */

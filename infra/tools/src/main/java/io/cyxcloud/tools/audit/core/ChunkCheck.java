@@ -5,8 +5,8 @@ import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.FailureDomain;
-import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.SpreadLimits;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.selection.core.Placement;
@@ -75,9 +75,9 @@ public final class ChunkCheck {
         String locations =
                 location.shards().stream()
                         .filter(ShardLocation::acknowledged)
-                        .flatMap(shard -> map.node(shard.node()).stream())
-                        .filter(node -> !rules.allows(node.location().datacenter()))
-                        .map(node -> node.id() + " in " + node.location().datacenter())
+                        .flatMap(shard -> map.disk(shard.disk()).stream())
+                        .filter(disk -> !rules.allows(disk.location().datacenter()))
+                        .map(disk -> disk.id() + " in " + disk.location().datacenter())
                         .distinct()
                         .collect(Collectors.joining(", "));
         return locations.isEmpty()
@@ -90,52 +90,52 @@ public final class ChunkCheck {
      * datacenter.
      */
     private Optional<String> checkPlacement(ChunkLocation location) {
-        List<NodeInfo> taken = new ArrayList<>();
-        Optional<String> sharedNode = Optional.empty();
-        List<List<NodeInfo>> copies = new ArrayList<>(copies(location).values());
+        List<DiskInfo> taken = new ArrayList<>();
+        Optional<String> sharedDisk = Optional.empty();
+        List<List<DiskInfo>> copies = new ArrayList<>(copies(location).values());
         copies.sort(Comparator.comparingInt(List::size)); // a single copy leaves no choice
-        for (List<NodeInfo> nodes : copies) {
-            NodeInfo node =
-                    nodes.stream()
+        for (List<DiskInfo> disks : copies) {
+            DiskInfo disk =
+                    disks.stream()
                             .min(
-                                    Comparator.comparing((NodeInfo n) -> taken.contains(n))
+                                    Comparator.comparing((DiskInfo n) -> taken.contains(n))
                                             .thenComparingInt(n ->
                                                     FailureDomain.DATACENTER.countWith(n, taken))
                                             .thenComparingInt(
                                                     n -> FailureDomain.HOST.countWith(n, taken)))
                             .orElseThrow();
-            if (taken.contains(node)) {
-                sharedNode = Optional.of("two shards on " + node.id());
+            if (taken.contains(disk)) {
+                sharedDisk = Optional.of("two shards on " + disk.id());
             }
-            taken.add(node);
+            taken.add(disk);
         }
         SpreadLimits allowed =
                 limits.computeIfAbsent(
                         location.placementRules(), rules -> Placement.limits(map, rules));
-        List<NodeInfo> distinct = taken.stream().distinct().toList();
+        List<DiskInfo> distinct = taken.stream().distinct().toList();
         for (FailureDomain kind :
                 List.of(FailureDomain.DATACENTER, FailureDomain.RACK, FailureDomain.HOST)) {
-            for (NodeInfo node : taken) {
+            for (DiskInfo disk : taken) {
                 int count =
-                        kind.countWith(node, kind == FailureDomain.DATACENTER ? taken : distinct);
+                        kind.countWith(disk, kind == FailureDomain.DATACENTER ? taken : distinct);
                 if (count > allowed.of(kind)) {
                     return Optional.of(
-                            count + " in " + kind.nameOf(node) + ", at most " + allowed.of(kind));
+                            count + " in " + kind.nameOf(disk) + ", at most " + allowed.of(kind));
                 }
             }
         }
-        return sharedNode;
+        return sharedDisk;
     }
 
-    private Map<Integer, List<NodeInfo>> copies(ChunkLocation location) {
-        Map<Integer, List<NodeInfo>> copies = new HashMap<>();
+    private Map<Integer, List<DiskInfo>> copies(ChunkLocation location) {
+        Map<Integer, List<DiskInfo>> copies = new HashMap<>();
         for (ShardLocation shard : location.shards()) {
             if (shard.acknowledged()) {
-                map.node(shard.node())
-                        .filter(node -> node.health().shardsAvailable())
-                        .ifPresent(node ->
+                map.disk(shard.disk())
+                        .filter(disk -> disk.health().shardsAvailable())
+                        .ifPresent(disk ->
                                 copies.computeIfAbsent(shard.index(), _ -> new ArrayList<>())
-                                        .add(node));
+                                        .add(disk));
             }
         }
         return copies;

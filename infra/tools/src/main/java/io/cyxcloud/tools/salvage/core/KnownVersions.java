@@ -22,7 +22,7 @@ public final class KnownVersions {
     private record Name(@Nullable String bucket, String key) {}
 
     private final Set<Bytes> inline = new HashSet<>();
-    private final Map<Name, Long> erasedMs = new HashMap<>();
+    private final Map<Name, Long> purgedMs = new HashMap<>();
     private final Set<Bytes> spared = new HashSet<>();
 
     /** Adds a version whose bytes the metadata has. */
@@ -31,14 +31,14 @@ public final class KnownVersions {
     }
 
     /**
-     * Adds the latest erasure of a key.
+     * Adds the latest purge of a key.
      *
      * @param atMs Unix ms
      * @param remaining the bodies of the key's versions that still exist
      */
-    public void addErasure(
+    public void addPurge(
             @Nullable String bucket, String key, long atMs, List<ObjectBody> remaining) {
-        erasedMs.merge(new Name(bucket, key), atMs, Math::max);
+        purgedMs.merge(new Name(bucket, key), atMs, Math::max);
         remaining.stream().flatMap(KnownVersions::keys).forEach(spared::add);
     }
 
@@ -53,16 +53,16 @@ public final class KnownVersions {
         return inline.contains(key.noncePrefix());
     }
 
-    /** Returns whether a version was written before an erasure of its key, and no longer exists. */
-    public boolean isErased(FoundVersion version) {
+    /** Returns whether a version was written before a purge of its key, and no longer exists. */
+    public boolean isPurged(FoundVersion version) {
         if (version.body() instanceof ObjectBody.Streamed body && body.isCopy()) {
             return false; // Only the metadata's existing versions are found as copies.
         }
         String key = version.origin().key();
         long atMs =
                 Math.max(
-                        erasedMs.getOrDefault(new Name(version.origin().bucket(), key), -1L),
-                        erasedMs.getOrDefault(new Name(null, key), -1L));
+                        purgedMs.getOrDefault(new Name(version.origin().bucket(), key), -1L),
+                        purgedMs.getOrDefault(new Name(null, key), -1L));
         return version.timestampMs() <= atMs && keys(version.body()).noneMatch(spared::contains);
     }
 

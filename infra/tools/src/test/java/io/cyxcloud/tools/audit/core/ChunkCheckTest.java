@@ -9,11 +9,11 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
@@ -42,35 +42,35 @@ class ChunkCheckTest {
                             10,
                             new WrappedKey("k", Bytes.EMPTY, Bytes.copyOf(new byte[8]))));
 
-    /** Builds nodes a0, a1, ..., b0, ..., where the letter is the datacenter. */
-    private static ClusterMap map(int datacenters, int nodesEach) {
-        List<NodeInfo> nodes = new ArrayList<>();
+    /** Builds disks a0, a1, ..., b0, ..., where the letter is the datacenter. */
+    private static ClusterMap map(int datacenters, int disksEach) {
+        List<DiskInfo> disks = new ArrayList<>();
         for (int d = 0; d < datacenters; d++) {
-            for (int n = 0; n < nodesEach; n++) {
+            for (int n = 0; n < disksEach; n++) {
                 String name = (char) ('a' + d) + "" + n;
-                nodes.add(
-                        new NodeInfo(
-                                new NodeId(name),
-                                new NodeLocation(name.substring(0, 1), "r"),
-                                new NodeEndpoint("h", 1 + n),
+                disks.add(
+                        new DiskInfo(
+                                new DiskId(name),
+                                new DiskLocation(name.substring(0, 1), "r"),
+                                new DiskEndpoint("h", 1 + n),
                                 100,
-                                NodeHealth.HEALTHY));
+                                DiskHealth.HEALTHY));
             }
         }
-        nodes.sort(Comparator.comparing(NodeInfo::id));
-        return new ClusterMap(1, nodes);
+        disks.sort(Comparator.comparing(DiskInfo::id));
+        return new ClusterMap(1, disks);
     }
 
-    /** Builds a COMPACT chunk from its shards' nodes in index order. "-" marks a missing shard. */
-    private static ChunkLocation chunk(String... nodes) {
+    /** Builds a COMPACT chunk from its shards' disks in index order. "-" marks a missing shard. */
+    private static ChunkLocation chunk(String... disks) {
         List<ShardLocation> shards = new ArrayList<>();
         List<Integer> missing = new ArrayList<>();
-        for (int i = 0; i < nodes.length; i++) {
-            if (nodes[i].equals("-")) {
+        for (int i = 0; i < disks.length; i++) {
+            if (disks[i].equals("-")) {
                 missing.add(i);
             } else {
-                for (String copy : nodes[i].split("\\+", 0)) {
-                    shards.add(new ShardLocation(i, new NodeId(copy), true));
+                for (String copy : disks[i].split("\\+", 0)) {
+                    shards.add(new ShardLocation(i, new DiskId(copy), true));
                 }
             }
         }
@@ -81,7 +81,7 @@ class ChunkCheckTest {
                 10,
                 3,
                 shards,
-                new ChunkHealth(missing, nodes.length - missing.size()));
+                new ChunkHealth(missing, disks.length - missing.size()));
     }
 
     private static List<FindingKind> kinds(ClusterMap map, ChunkLocation location) {
@@ -109,7 +109,7 @@ class ChunkCheckTest {
     }
 
     @Test
-    void tooManyInADatacenterOrTwoOnANodeAreMisplaced() {
+    void tooManyInADatacenterOrTwoOnADiskAreMisplaced() {
         assertThat(kinds(map(3, 3), chunk("a0", "a1", "a2", "b1", "c0", "c1")))
                 .containsExactly(FindingKind.MISPLACED);
         assertThat(kinds(map(3, 3), chunk("a0", "a0", "b0", "b1", "c0", "c1")))

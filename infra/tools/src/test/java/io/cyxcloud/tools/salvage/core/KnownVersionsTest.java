@@ -14,21 +14,21 @@ class KnownVersionsTest {
     private final KnownVersions known = new KnownVersions();
 
     @Test
-    void rulesOutOnlyTheErasedVersions() {
-        known.addErasure("photos", "key", 100, List.of(body(2, "rewrapped")));
+    void rulesOutOnlyThePurgedVersions() {
+        known.addPurge("photos", "key", 100, List.of(body(2, "rewrapped")));
 
-        assertThat(known.isErased(found("photos", "key", 1, 100))).isTrue();
-        assertThat(known.isErased(found("photos", "key", 2, 50))).as("still exists").isFalse();
-        assertThat(known.isErased(found("photos", "key", 3, 101))).as("written later").isFalse();
-        assertThat(known.isErased(found("photos", "other", 4, 50))).isFalse();
-        assertThat(known.isErased(found("other", "key", 5, 50))).isFalse();
+        assertThat(known.isPurged(found("photos", "key", 1, 100))).isTrue();
+        assertThat(known.isPurged(found("photos", "key", 2, 50))).as("still exists").isFalse();
+        assertThat(known.isPurged(found("photos", "key", 3, 101))).as("written later").isFalse();
+        assertThat(known.isPurged(found("photos", "other", 4, 50))).isFalse();
+        assertThat(known.isPurged(found("other", "key", 5, 50))).isFalse();
     }
 
     @Test
-    void anErasureOutlivesItsBucket() {
-        known.addErasure(null, "key", 100, List.of());
+    void aPurgeOutlivesItsBucket() {
+        known.addPurge(null, "key", 100, List.of());
 
-        assertThat(known.isErased(found("photos", "key", 1, 50))).isTrue();
+        assertThat(known.isPurged(found("photos", "key", 1, 50))).isTrue();
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.cyxcloud.backup.purge.core;
 
-import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.DiskEndpoint;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -9,7 +9,7 @@ public final class InstanceNames {
     private static final Pattern OF_SERVER =
             Pattern.compile(
                     "placement-(m\\d+)\\.\\w+"
-                            + Pattern.quote(NodeEndpoint.MACHINE_DOMAIN)
+                            + Pattern.quote(DiskEndpoint.MACHINE_DOMAIN)
                             + "-\\d+");
 
     private InstanceNames() {}

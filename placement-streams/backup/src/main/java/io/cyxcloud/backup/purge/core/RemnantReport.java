@@ -3,7 +3,7 @@ package io.cyxcloud.backup.purge.core;
 import io.cyxcloud.events.purge.PurgeEvent.InstanceReported;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.placement.api.query.Remnant;
 import io.cyxcloud.placement.api.query.RemnantKind;
 import java.time.Instant;
@@ -17,17 +17,17 @@ import java.util.stream.Collectors;
 
 /** Describes the streams and instances that a purge waits for. */
 public final class RemnantReport {
-    private static final int NODES_SHOWN_MAX = 5;
+    private static final int DISKS_SHOWN_MAX = 5;
 
     private RemnantReport() {}
 
     /**
-     * Returns whether a purge waits for the remnant. It does not for nodes that an operator has
+     * Returns whether a purge waits for the remnant. It does not for disks that an operator has
      * removed, which never confirm a deletion.
      */
     public static boolean isAwaited(Remnant remnant, ClusterMap map) {
         return remnant.kind() != RemnantKind.DELETING
-                || remnant.nodes().stream().anyMatch(node -> !isRemoved(node, map));
+                || remnant.disks().stream().anyMatch(disk -> !isRemoved(disk, map));
     }
 
     /** Returns one line, to follow the words "waiting for". */
@@ -54,7 +54,7 @@ public final class RemnantReport {
                                                     .orElseThrow()));
             case SHARED -> "a worker to move the other objects out of packs (%d)".formatted(count);
             case RETAINED -> "the release of unused streams (%d)".formatted(count);
-            case DELETING -> "shards to be deleted on " + nodes(remnants, map);
+            case DELETING -> "shards to be deleted on " + disks(remnants, map);
         };
     }
 
@@ -74,35 +74,35 @@ public final class RemnantReport {
                         : ": " + String.join("; ", obstacles));
     }
 
-    /** Lists the nodes that are down first, because they are the ones that need an operator. */
-    private static String nodes(List<Remnant> remnants, ClusterMap map) {
-        List<NodeId> nodes =
+    /** Lists the disks that are down first, because they are the ones that need an operator. */
+    private static String disks(List<Remnant> remnants, ClusterMap map) {
+        List<DiskId> disks =
                 remnants.stream()
-                        .flatMap(one -> one.nodes().stream())
+                        .flatMap(one -> one.disks().stream())
                         .distinct()
-                        .filter(node -> !isRemoved(node, map))
+                        .filter(disk -> !isRemoved(disk, map))
                         .sorted(
-                                Comparator.comparing((NodeId node) -> isUp(node, map))
+                                Comparator.comparing((DiskId disk) -> isUp(disk, map))
                                         .thenComparing(Comparator.naturalOrder()))
                         .toList();
         String shown =
-                nodes.stream()
-                        .limit(NODES_SHOWN_MAX)
-                        .map(node -> isUp(node, map) ? node.value() : node.value() + " (down)")
+                disks.stream()
+                        .limit(DISKS_SHOWN_MAX)
+                        .map(disk -> isUp(disk, map) ? disk.value() : disk.value() + " (down)")
                         .collect(Collectors.joining(", "));
-        return nodes.size() > NODES_SHOWN_MAX
-                ? "%s and %d more disks".formatted(shown, nodes.size() - NODES_SHOWN_MAX)
+        return disks.size() > DISKS_SHOWN_MAX
+                ? "%s and %d more disks".formatted(shown, disks.size() - DISKS_SHOWN_MAX)
                 : shown;
     }
 
-    private static boolean isUp(NodeId node, ClusterMap map) {
-        return map.node(node).filter(info -> info.health().isResponsive()).isPresent();
+    private static boolean isUp(DiskId disk, ClusterMap map) {
+        return map.disk(disk).filter(info -> info.health().isResponsive()).isPresent();
     }
 
     /** An empty map has not been read yet. */
-    private static boolean isRemoved(NodeId node, ClusterMap map) {
-        return map.node(node)
+    private static boolean isRemoved(DiskId disk, ClusterMap map) {
+        return map.disk(disk)
                 .map(info -> info.hasAdminState(AdminStateKind.REMOVED))
-                .orElse(!map.nodes().isEmpty());
+                .orElse(!map.disks().isEmpty());
     }
 }

@@ -10,16 +10,16 @@ import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.placement.api.query.MetadataResponse.ErasuresResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
 import io.cyxcloud.placement.api.query.Remnant;
 import io.cyxcloud.placement.api.query.RemnantKind;
-import io.cyxcloud.placement.api.row.ErasureRow;
+import io.cyxcloud.placement.api.row.PurgeRow;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -27,24 +27,24 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class PurgeDecisionsTest {
-    private static final long ERASED_MS = 1_000_000_000;
+    private static final long PURGED_MS = 1_000_000_000;
     private static final long DEADLINE_MS = 600_000;
 
     @Test
-    void anErasureIsDueAfterHalfOfItsDeadlineAndOverdueAfterAllOfIt() {
+    void aPurgeIsDueAfterHalfOfItsDeadlineAndOverdueAfterAllOfIt() {
         assertThat(pending(299_999).isDue()).isFalse();
         assertThat(pending(0).cause()).isEqualTo("the next pass, in 5 min");
         assertThat(pending(300_000).isDue()).isTrue();
         assertThat(pending(600_000).alert()).isEmpty();
         assertThat(pending(600_001).alert()).map(Alert::kind).contains(AlertKind.PURGE_OVERDUE);
-        assertThat(PendingErasures.of(List.of(), PurgeState.INITIAL, 0, ERASED_MS).isDue())
+        assertThat(PendingPurges.of(List.of(), PurgeState.INITIAL, 0, PURGED_MS).isDue())
                 .isFalse();
     }
 
     @Test
     void theDeadlineOfTheMetadataInstancesApplies() {
         PurgeState state = PurgeState.INITIAL.apply(0, new InstanceReported("a", "a", -1, 7, ""));
-        assertThat(PendingErasures.of(List.of(), state, DEADLINE_MS, 0).deadlineMs()).isEqualTo(7);
+        assertThat(PendingPurges.of(List.of(), state, DEADLINE_MS, 0).deadlineMs()).isEqualTo(7);
     }
 
     @Test
@@ -58,16 +58,16 @@ class PurgeDecisionsTest {
     }
 
     @Test
-    void aPurgeWaitsForANodeThatIsDownButNotForOneThatWasRemoved() {
+    void aPurgeWaitsForADiskThatIsDownButNotForOneThatWasRemoved() {
         var map =
                 new ClusterMap(
                         1,
                         List.of(
-                                node("a", NodeHealth.HEALTHY, null),
-                                node("b", NodeHealth.FAILED, null),
-                                node(
+                                disk("a", DiskHealth.HEALTHY, null),
+                                disk("b", DiskHealth.FAILED, null),
+                                disk(
                                         "c",
-                                        NodeHealth.OFFLINE,
+                                        DiskHealth.OFFLINE,
                                         new AdminState(AdminStateKind.REMOVED, 1, 1, 0))));
 
         assertThat(RemnantReport.isAwaited(deleting("b", "c"), map)).isTrue();
@@ -91,7 +91,7 @@ class PurgeDecisionsTest {
         PurgeState state = PurgeState.INITIAL;
         for (String machine : List.of("m1", "m2", "m3")) {
             String name =
-                    InstanceNames.of(machine + ".1f0c9a2e" + NodeEndpoint.MACHINE_DOMAIN, 17_001);
+                    InstanceNames.of(machine + ".1f0c9a2e" + DiskEndpoint.MACHINE_DOMAIN, 17_001);
             state = state.apply(0, new InstanceReported(name, machine, -1, 7, ""));
         }
         var map =
@@ -103,40 +103,40 @@ class PurgeDecisionsTest {
                                 disk("m2-d1", true),
                                 disk("m4-d1", true)));
 
-        assertThat(PendingErasures.of(List.of(), state, 0, 0).removedMachines(map))
+        assertThat(PendingPurges.of(List.of(), state, 0, 0).removedMachines(map))
                 .containsExactly("m2");
     }
 
-    private static NodeInfo disk(String id, boolean isRemoved) {
-        return new NodeInfo(
-                new NodeId(id),
-                new NodeLocation("dc", "rack", id.substring(0, 2), ""),
-                new NodeEndpoint(id, 1),
+    private static DiskInfo disk(String id, boolean isRemoved) {
+        return new DiskInfo(
+                new DiskId(id),
+                new DiskLocation("dc", "rack", id.substring(0, 2), ""),
+                new DiskEndpoint(id, 1),
                 1,
-                isRemoved ? NodeHealth.OFFLINE : NodeHealth.HEALTHY,
+                isRemoved ? DiskHealth.OFFLINE : DiskHealth.HEALTHY,
                 isRemoved ? new AdminState(AdminStateKind.REMOVED, 1, 0, 0) : null);
     }
 
-    private static PendingErasures pending(long ageMs) {
-        var row = new ErasureRow(new BucketId(new UUID(0, 1)), "key", "me", ERASED_MS, 5, 1);
-        var partition = new ErasuresResponse(List.of(row), 1, 5, ERASED_MS, false);
-        return PendingErasures.of(
-                List.of(partition), PurgeState.INITIAL, DEADLINE_MS, ERASED_MS + ageMs);
+    private static PendingPurges pending(long ageMs) {
+        var row = new PurgeRow(new BucketId(new UUID(0, 1)), "key", "me", PURGED_MS, 5, 1);
+        var partition = new PurgesResponse(List.of(row), 1, 5, PURGED_MS, false);
+        return PendingPurges.of(
+                List.of(partition), PurgeState.INITIAL, DEADLINE_MS, PURGED_MS + ageMs);
     }
 
-    private static Remnant deleting(String... nodes) {
+    private static Remnant deleting(String... disks) {
         return new Remnant(
                 new StreamId(new UUID(0, 1)),
                 RemnantKind.DELETING,
                 0,
-                Stream.of(nodes).map(NodeId::new).toList());
+                Stream.of(disks).map(DiskId::new).toList());
     }
 
-    private static NodeInfo node(String id, NodeHealth health, @Nullable AdminState admin) {
-        return new NodeInfo(
-                new NodeId(id),
-                new NodeLocation("dc", "rack"),
-                new NodeEndpoint(id, 1),
+    private static DiskInfo disk(String id, DiskHealth health, @Nullable AdminState admin) {
+        return new DiskInfo(
+                new DiskId(id),
+                new DiskLocation("dc", "rack"),
+                new DiskEndpoint(id, 1),
                 1,
                 health,
                 admin);

@@ -3,7 +3,7 @@ package io.cyxcloud.placement.api.query;
 /** Why a pack is worth compacting. Several reasons may apply to one pack. */
 public enum CompactionReason {
     /**
-     * The pack holds bytes that must not stay: an erased entry, the old copy of a relocated one, or
+     * The pack holds bytes that must not stay: a purged entry, the old copy of a relocated one, or
      * one that was not committed before the lease ended.
      */
     PURGE,

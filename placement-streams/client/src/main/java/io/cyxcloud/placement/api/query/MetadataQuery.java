@@ -6,8 +6,8 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
@@ -152,16 +152,16 @@ public sealed interface MetadataQuery {
             implements ObjectTableQuery {}
 
     /**
-     * Requests the partition's pending erasures.
+     * Requests the partition's pending purges.
      *
-     * @param countMax maximum number of erasures to list, 1 to 100
+     * @param countMax maximum number of purges to list, 1 to 100
      * @param checkHistory whether to look for expired history rows, which costs a scan
      */
-    record FindErasures(int partition, int countMax, boolean checkHistory)
+    record FindPurges(int partition, int countMax, boolean checkHistory)
             implements ObjectTableQuery {
         public static final int COUNT_MAX = 100;
 
-        public FindErasures {
+        public FindPurges {
             if (countMax < 1 || countMax > COUNT_MAX) {
                 throw new IllegalArgumentException(countMax + " purges: expected 1..100");
             }
@@ -196,13 +196,13 @@ public sealed interface MetadataQuery {
     }
 
     /**
-     * Requests one page of the erased objects whose bytes a copy keeps. It may lag behind the
+     * Requests one page of the purged objects whose bytes a copy keeps. It may lag behind the
      * object partitions.
      *
-     * @param erased the erased key; null for all keys
+     * @param purged the purged key; null for all keys
      * @param after cursor from the previous page; empty for the first page
      */
-    record FindSharedErasures(int partition, @Nullable ObjectName erased, Bytes after)
+    record FindSharedPurges(int partition, @Nullable ObjectName purged, Bytes after)
             implements MetadataQuery {
         @Override
         public MetadataTable table() {
@@ -297,13 +297,13 @@ public sealed interface MetadataQuery {
     }
 
     /**
-     * Requests one page of the shards that the partition records for a node, sorted by stream id
+     * Requests one page of the shards that the partition records for a disk, sorted by stream id
      * (as unsigned bytes), chunk index and shard index.
      *
      * @param from first chunk to scan; null to start at the beginning
      * @param chunksMax maximum number of chunks to scan, 1 to 1,000
      */
-    record FindHeldShards(int partition, NodeId node, @Nullable ChunkId from, int chunksMax)
+    record FindHeldShards(int partition, DiskId disk, @Nullable ChunkId from, int chunksMax)
             implements MetadataQuery {
         public static final int CHUNKS_MAX = 1_000;
 
@@ -441,9 +441,9 @@ public sealed interface MetadataQuery {
      * Requests the partition's chunk counts by health. Not linearizable: the response includes its
      * age.
      *
-     * @param nodes the nodes with their locations; if empty, those of the previous request apply
+     * @param disks the disks with their locations; if empty, those of the previous request apply
      */
-    record FindChunkCounts(int partition, List<NodeInfo> nodes) implements MetadataQuery {
+    record FindChunkCounts(int partition, List<DiskInfo> disks) implements MetadataQuery {
         @Override
         public MetadataTable table() {
             return MetadataTable.CHUNKS;

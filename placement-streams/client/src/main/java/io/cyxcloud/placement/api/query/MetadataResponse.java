@@ -14,9 +14,9 @@ import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.row.AnnotationRow;
 import io.cyxcloud.placement.api.row.BucketRow;
-import io.cyxcloud.placement.api.row.ErasureRow;
 import io.cyxcloud.placement.api.row.MarkerRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.PurgeRow;
 import io.cyxcloud.placement.api.row.SettingRow;
 import java.util.List;
 import java.util.Map;
@@ -71,8 +71,8 @@ public sealed interface MetadataResponse {
      * @param versioned whether the bucket is or was versioned
      * @param expiry when a lifecycle rule expires the current version; null if never, or if the
      *     query specified a version
-     * @param erasedMs for a point-in-time read that finds nothing, the log time of the key's latest
-     *     later erasure, Unix ms; otherwise 0
+     * @param purgedMs for a point-in-time read that finds nothing, the log time of the key's latest
+     *     later purge, Unix ms; otherwise 0
      * @param latestTags for a point-in-time read, the latest tags of the version found and the tags
      *     of the key's current object, where they differ from the row's; otherwise empty
      * @param copyLease when a copy can share the streams of the version; null if it has none, and
@@ -84,7 +84,7 @@ public sealed interface MetadataResponse {
             @Nullable MarkerRow marker,
             boolean versioned,
             @Nullable Expiry expiry,
-            long erasedMs,
+            long purgedMs,
             List<Map<String, String>> latestTags,
             @Nullable CopyLease copyLease)
             implements MetadataResponse {
@@ -127,7 +127,7 @@ public sealed interface MetadataResponse {
     }
 
     /**
-     * One page of the shards that the metadata records for a node.
+     * One page of the shards that the metadata records for a disk.
      *
      * @param shards the shards, sorted by stream id (as unsigned bytes), chunk index and shard
      *     index
@@ -258,26 +258,26 @@ public sealed interface MetadataResponse {
     record LastChangeResponse(long historyMs) implements MetadataResponse {}
 
     /**
-     * The pending erasures of an object partition.
+     * The pending purges of an object partition.
      *
-     * @param oldest the oldest pending erasures, in order
-     * @param lastOffset offset of the newest pending erasure; -1 if there is none
+     * @param oldest the oldest pending purges, in order
+     * @param lastOffset offset of the newest pending purge; -1 if there is none
      * @param logMs current log time of the partition, Unix ms
      * @param hasExpiredHistory whether rows that have left the history window are still stored;
      *     false unless requested
      */
-    record ErasuresResponse(
-            List<ErasureRow> oldest,
+    record PurgesResponse(
+            List<PurgeRow> oldest,
             long count,
             long lastOffset,
             long logMs,
             boolean hasExpiredHistory)
             implements MetadataResponse {
-        public ErasuresResponse {
+        public PurgesResponse {
             oldest = List.copyOf(oldest);
         }
 
-        /** Returns whether an erasure at or before this offset is pending. */
+        /** Returns whether a purge at or before this offset is pending. */
         public boolean hasPendingUpTo(long offset) {
             return !oldest.isEmpty() && oldest.getFirst().offset() <= offset;
         }
@@ -299,15 +299,15 @@ public sealed interface MetadataResponse {
     }
 
     /**
-     * One page of the erased objects whose bytes a copy keeps. It may be empty although it has a
+     * One page of the purged objects whose bytes a copy keeps. It may be empty although it has a
      * cursor.
      *
      * @param next cursor for the next page; empty on the last page
      * @param trimOffsets as in {@link RemnantsResponse}
      */
-    record SharedErasuresResponse(List<SharedErasure> shared, Bytes next, List<Long> trimOffsets)
+    record SharedPurgesResponse(List<SharedPurge> shared, Bytes next, List<Long> trimOffsets)
             implements MetadataResponse {
-        public SharedErasuresResponse {
+        public SharedPurgesResponse {
             shared = List.copyOf(shared);
             trimOffsets = List.copyOf(trimOffsets);
         }

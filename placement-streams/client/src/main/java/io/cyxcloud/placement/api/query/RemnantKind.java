@@ -8,6 +8,6 @@ public enum RemnantKind {
     SHARED,
     /** Nothing needs it, and it waits for the backup or for garbage collection. */
     RETAINED,
-    /** Some nodes have not confirmed the deletion of its shards. */
+    /** Some disks have not confirmed the deletion of its shards. */
     DELETING
 }

@@ -1,14 +1,14 @@
 package io.cyxcloud.placement.api.row;
 
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 
 /**
- * A requested move of a shard between two nodes.
+ * A requested move of a shard between two disks.
  *
- * @param from source node
- * @param to target node
+ * @param from source disk
+ * @param to target disk
  */
-public record ShardMove(int index, NodeId from, NodeId to) {
+public record ShardMove(int index, DiskId from, DiskId to) {
     public ShardMove {
         if (index < 0 || from.equals(to)) {
             throw new IllegalArgumentException(

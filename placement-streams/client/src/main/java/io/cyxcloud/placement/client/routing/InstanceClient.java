@@ -15,7 +15,6 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindCloneSpace;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDigest;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindEntities;
-import io.cyxcloud.placement.api.query.MetadataQuery.FindErasures;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindHeldShards;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindHistory;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindIdentityOutcome;
@@ -28,9 +27,10 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectCounts;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectOutcome;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindOwners;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindParts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindPurges;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindSetting;
-import io.cyxcloud.placement.api.query.MetadataQuery.FindSharedErasures;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindSharedPurges;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindStoredSize;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUsers;
@@ -148,9 +148,9 @@ final class InstanceClient implements AutoCloseable {
                     FindJobs _,
                     FindUsers _,
                     FindEntities _,
-                    FindErasures _,
+                    FindPurges _,
                     FindRemnants _,
-                    FindSharedErasures _,
+                    FindSharedPurges _,
                     FindHeldShards _,
                     RelocationQuery _,
                     ReencodingQuery _,

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the archive through any placement instance, so that a reader needs neither the key file nor
- * access to the nodes. Costs nothing until it is first used. Blocking and thread-safe.
+ * access to the disks. Costs nothing until it is first used. Blocking and thread-safe.
  */
 public final class RemoteArchive implements LogArchive, AutoCloseable {
-    /** An instance reads a few MiB from the nodes, and may first wait for a metadata query. */
+    /** An instance reads a few MiB from the disks, and may first wait for a metadata query. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
 
     /** Covers a rebalance of the instances. */

@@ -35,7 +35,7 @@ public record FaultTolerance(
      */
     public static FaultTolerance of(ClusterMap map, StorageClass storageClass) {
         int losses = storageClass.scheme().family().lossesSurvived();
-        NodeTree tree = Placement.usableNodes(map, storageClass);
+        DiskTree tree = Placement.usableDisks(map, storageClass);
         SpreadLimits limits = Placement.limits(map, storageClass);
         String rejection = Placement.rejection(tree, storageClass, limits);
         if (!rejection.isEmpty()) {
@@ -45,14 +45,14 @@ public record FaultTolerance(
         List<Integer> inDatacenters = new ArrayList<>();
         List<Integer> inRacks = new ArrayList<>();
         List<Integer> inHosts = new ArrayList<>();
-        for (NodeTree datacenter : tree.children()) {
+        for (DiskTree datacenter : tree.children()) {
             int shards = datacenter.slots(limits);
             inDatacenters.add(shards);
             int[] slots =
                     datacenter.children().stream().mapToInt(rack -> rack.slots(limits)).toArray();
             int level = Placement.evenLevel(slots, shards);
             int rackShardsMax = Placement.filled(slots, level) < shards ? level + 1 : level;
-            for (NodeTree rack : datacenter.children()) {
+            for (DiskTree rack : datacenter.children()) {
                 inRacks.add(Math.min(rackShardsMax, rack.slots(limits)));
                 // A rack gets more than its even share while other racks are down.
                 rack.children().forEach(host -> inHosts.add(Math.min(shards, host.slots(limits))));

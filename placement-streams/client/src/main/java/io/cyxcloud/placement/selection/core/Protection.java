@@ -1,9 +1,9 @@
 package io.cyxcloud.placement.selection.core;
 
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.FailureDomain;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.SpreadLimits;
 import io.cyxcloud.events.value.StorageClass;
@@ -22,7 +22,7 @@ import java.util.function.ToLongFunction;
  * @param rawBytes the capacity of all members, with each shared file system counted once
  * @param usableBytes how much data fits with all its shards
  * @param domains one entry per kind of failure domain, from disks to datacenters
- * @param sharedFileSystems the groups of nodes that share a file system, and so fail together
+ * @param sharedFileSystems the groups of disks that share a file system, and so fail together
  */
 public record Protection(
         String scheme,
@@ -46,21 +46,21 @@ public record Protection(
 
     /** Describes the protection of new data. */
     public static Protection of(ClusterMap map) {
-        return of(map, NodeInfo::capacityBytes);
+        return of(map, DiskInfo::capacityBytes);
     }
 
     /**
-     * Like {@link #of(ClusterMap)}, given the bytes that shards may take on each node's file
+     * Like {@link #of(ClusterMap)}, given the bytes that shards may take on each disk's file
      * system.
      */
-    public static Protection of(ClusterMap map, ToLongFunction<NodeInfo> capacityBytes) {
+    public static Protection of(ClusterMap map, ToLongFunction<DiskInfo> capacityBytes) {
         StorageClass standard = StandardClass.of(map);
         RedundancyScheme scheme = standard.scheme();
-        NodeTree members = StandardClass.memberTree(map, standard);
+        DiskTree members = StandardClass.memberTree(map, standard);
         SpreadLimits limits = SpreadRules.limits(members, standard);
-        NodeTree space =
-                NodeTree.of(
-                        members.nodes().stream().map(node -> sized(node, capacityBytes)).toList());
+        DiskTree space =
+                DiskTree.of(
+                        members.disks().stream().map(disk -> sized(disk, capacityBytes)).toList());
         FaultTolerance tolerance = FaultTolerance.of(map, standard);
         List<Domains> domains = new ArrayList<>();
         for (FailureDomain kind : List.of(FailureDomain.values()).reversed()) {
@@ -76,16 +76,16 @@ public record Protection(
                 Math.round(space.capacityBytes()),
                 space.usableBytes(scheme, limits),
                 domains,
-                sharedFileSystems(members.nodes()));
+                sharedFileSystems(members.disks()));
     }
 
-    private static NodeInfo sized(NodeInfo node, ToLongFunction<NodeInfo> bytes) {
-        return new NodeInfo(
-                node.id(),
-                node.location(),
-                node.endpoint(),
-                bytes.applyAsLong(node),
-                node.health());
+    private static DiskInfo sized(DiskInfo disk, ToLongFunction<DiskInfo> bytes) {
+        return new DiskInfo(
+                disk.id(),
+                disk.location(),
+                disk.endpoint(),
+                bytes.applyAsLong(disk),
+                disk.health());
     }
 
     /** Returns the tolerance for one kind of failure domain. */
@@ -133,7 +133,7 @@ public record Protection(
 
     /** Writers exceed the limits of racks and datacenters if they must, but not that of hosts. */
     private static int writesSurvive(
-            NodeTree members, FailureDomain kind, int quorum, int perHostMax) {
+            DiskTree members, FailureDomain kind, int quorum, int perHostMax) {
         SpreadLimits limits = SpreadLimits.NONE.with(FailureDomain.HOST, perHostMax);
         int spareSlots = members.slots(limits) - quorum;
         if (kind != FailureDomain.DISK) {
@@ -145,7 +145,7 @@ public record Protection(
         // case.
         List<Integer> slotsLost = new ArrayList<>();
         members.domains(FailureDomain.HOST).stream()
-                .map(host -> host.nodes().size())
+                .map(host -> host.disks().size())
                 .sorted()
                 .forEach(size -> {
                     for (int left = size; left > 0; left--) {
@@ -159,12 +159,12 @@ public record Protection(
         return count;
     }
 
-    private static List<List<String>> sharedFileSystems(List<NodeInfo> members) {
-        Map<NodeLocation, List<String>> groups = new LinkedHashMap<>();
-        for (NodeInfo node : members) {
-            if (!node.location().fileSystem().isEmpty()) {
-                groups.computeIfAbsent(node.location(), _ -> new ArrayList<>())
-                        .add(node.id().value());
+    private static List<List<String>> sharedFileSystems(List<DiskInfo> members) {
+        Map<DiskLocation, List<String>> groups = new LinkedHashMap<>();
+        for (DiskInfo disk : members) {
+            if (!disk.location().fileSystem().isEmpty()) {
+                groups.computeIfAbsent(disk.location(), _ -> new ArrayList<>())
+                        .add(disk.id().value());
             }
         }
         return groups.values().stream()

@@ -22,12 +22,12 @@ public final class SpreadRules {
 
     private SpreadRules() {}
 
-    /** Returns the limits for the nodes that stay in the cluster. */
+    /** Returns the limits for the disks that stay in the cluster. */
     public static SpreadLimits limits(ClusterMap map, StorageClass storageClass) {
         return limits(StandardClass.memberTree(map, storageClass), storageClass);
     }
 
-    static SpreadLimits limits(NodeTree members, StorageClass storageClass) {
+    static SpreadLimits limits(DiskTree members, StorageClass storageClass) {
         RedundancyScheme scheme = storageClass.scheme();
         int total = scheme.totalShards();
         SpreadLimits limits =
@@ -45,8 +45,8 @@ public final class SpreadRules {
     }
 
     private static SpreadLimits tightened(
-            SpreadLimits limits, FailureDomain kind, NodeTree members, RedundancyScheme scheme) {
-        // A chunk that no longer fits is spread over as many nodes as are left.
+            SpreadLimits limits, FailureDomain kind, DiskTree members, RedundancyScheme scheme) {
+        // A chunk that no longer fits is spread over as many disks as are left.
         int slots = Math.min(scheme.totalShards(), members.slots(limits));
         int limit = Math.max(1, scheme.totalShards() - scheme.writeQuorum());
         while (members.slots(limits.with(kind, limit)) < slots) {

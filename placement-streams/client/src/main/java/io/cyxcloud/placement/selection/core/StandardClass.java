@@ -1,10 +1,10 @@
 package io.cyxcloud.placement.selection.core;
 
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.FailureDomain;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.SpreadLimits;
 import io.cyxcloud.events.value.StorageClass;
@@ -58,38 +58,38 @@ public final class StandardClass {
     }
 
     /**
-     * Returns the nodes that determine the scheme. Failed nodes count, so that an outage does not
-     * change it. Draining nodes do not, unless their successor has yet to join.
+     * Returns the disks that determine the scheme. Failed disks count, so that an outage does not
+     * change it. Draining disks do not, unless their successor has yet to join.
      */
-    public static List<NodeInfo> members(ClusterMap map) {
-        return map.nodes().stream()
-                .filter(node -> node.health() != NodeHealth.OFFLINE && node.capacityBytes() > 0)
-                .filter(node -> !node.isDraining() || awaitsSuccessor(map, node))
+    public static List<DiskInfo> members(ClusterMap map) {
+        return map.disks().stream()
+                .filter(disk -> disk.health() != DiskHealth.OFFLINE && disk.capacityBytes() > 0)
+                .filter(disk -> !disk.isDraining() || awaitsSuccessor(map, disk))
                 .toList();
     }
 
-    /** Returns how many shards of a new chunk the given nodes can store within the hosts' limit. */
-    public static int storableShards(ClusterMap map, Predicate<NodeInfo> accepting) {
+    /** Returns how many shards of a new chunk the given disks can store within the hosts' limit. */
+    public static int storableShards(ClusterMap map, Predicate<DiskInfo> accepting) {
         int perHostMax = SpreadRules.limits(map, of(map)).host();
-        return NodeTree.of(map.nodes().stream().filter(accepting).toList())
+        return DiskTree.of(map.disks().stream().filter(accepting).toList())
                 .slots(SpreadLimits.NONE.with(FailureDomain.HOST, perHostMax));
     }
 
-    private static boolean awaitsSuccessor(ClusterMap map, NodeInfo node) {
-        NodeId successor = node.successor();
-        return successor != null && map.node(successor).isEmpty();
+    private static boolean awaitsSuccessor(ClusterMap map, DiskInfo disk) {
+        DiskId successor = disk.successor();
+        return successor != null && map.disk(successor).isEmpty();
     }
 
-    static NodeTree memberTree(ClusterMap map, StorageClass storageClass) {
-        return NodeTree.of(
+    static DiskTree memberTree(ClusterMap map, StorageClass storageClass) {
+        return DiskTree.of(
                 members(map).stream()
-                        .filter(node -> storageClass.allows(node.location().datacenter()))
+                        .filter(disk -> storageClass.allows(disk.location().datacenter()))
                         .toList());
     }
 
-    private static RedundancyScheme scheme(NodeTree members) {
+    private static RedundancyScheme scheme(DiskTree members) {
         RedundancyScheme preferred = StorageClass.STANDARD.scheme();
-        int diskCount = members.nodes().size();
+        int diskCount = members.disks().size();
         if (diskCount == 0 || fitsPreferred(members)) {
             return preferred;
         }
@@ -109,7 +109,7 @@ public final class StandardClass {
                 .scheme();
     }
 
-    private static boolean fitsPreferred(NodeTree members) {
+    private static boolean fitsPreferred(DiskTree members) {
         RedundancyScheme scheme = StorageClass.STANDARD.scheme();
         SpreadLimits limits = SpreadRules.limits(members, StorageClass.STANDARD);
         return members.slots(limits) >= scheme.totalShards()
@@ -118,7 +118,7 @@ public final class StandardClass {
     }
 
     /** Returns the schemes that survive what they must. RS(1,2) always does with three disks. */
-    private static List<Candidate> candidates(NodeTree members) {
+    private static List<Candidate> candidates(DiskTree members) {
         FailureDomain widest =
                 Arrays.stream(FailureDomain.values())
                         .filter(kind -> members.domains(kind).size() >= SpreadRules.DOMAINS_MIN)

@@ -23,7 +23,7 @@ import java.util.function.ToDoubleFunction;
  *   <li>To draw all but one, the same method picks the one to omit. This is also exact.
  *   <li>Otherwise, Pareto sampling (Rosén 1997) picks the smallest u/(1-u) * (1-p)/p. The error is
  *       about 5% for a handful of items and falls quickly with more. Plain weighted rendezvous
- *       hashing would underweight large nodes here.
+ *       hashing would underweight large disks here.
  * </ul>
  */
 final class WeightedDraw {

@@ -1,4 +1,4 @@
-/** The placement function: selects the nodes for a chunk's shards. Pure. */
+/** The placement function: selects the disks for a chunk's shards. Pure. */
 @NullMarked
 package io.cyxcloud.placement.selection.core;
 

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.selection.core.PlacementChoice.Chosen;
-import io.cyxcloud.placement.selection.core.PlacementChoice.TooFewNodes;
+import io.cyxcloud.placement.selection.core.PlacementChoice.TooFewDisks;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,28 +32,28 @@ class PlacementTest {
                 new StreamId(new UUID(random.nextLong(), random.nextLong())), random.nextInt(9));
     }
 
-    private static NodeInfo node(int dc, int rack, int number, long capacity, NodeHealth health) {
-        return new NodeInfo(
-                new NodeId("dc%d-r%d-n%03d".formatted(dc, rack, number)),
-                new NodeLocation("dc" + dc, "r" + rack),
-                new NodeEndpoint("localhost", 9_000),
+    private static DiskInfo disk(int dc, int rack, int number, long capacity, DiskHealth health) {
+        return new DiskInfo(
+                new DiskId("dc%d-r%d-n%03d".formatted(dc, rack, number)),
+                new DiskLocation("dc" + dc, "r" + rack),
+                new DiskEndpoint("localhost", 9_000),
                 capacity,
                 health);
     }
 
-    private static ClusterMap map(List<NodeInfo> nodes) {
+    private static ClusterMap map(List<DiskInfo> disks) {
         return new ClusterMap(
-                7, nodes.stream().sorted((a, b) -> a.id().compareTo(b.id())).toList());
+                7, disks.stream().sorted((a, b) -> a.id().compareTo(b.id())).toList());
     }
 
-    /** Returns 14 nodes in datacenters of 4, 4, 3 and 3, with two racks each. */
-    private static List<NodeInfo> fourteen(Set<Integer> down) {
-        List<NodeInfo> nodes = new ArrayList<>();
+    /** Returns 14 disks in datacenters of 4, 4, 3 and 3, with two racks each. */
+    private static List<DiskInfo> fourteen(Set<Integer> down) {
+        List<DiskInfo> disks = new ArrayList<>();
         for (int i = 0; i < 14; i++) {
-            NodeHealth health = down.contains(i) ? NodeHealth.SUSPECTED : NodeHealth.HEALTHY;
-            nodes.add(node(i % 4, (i / 4) % 2, i, 100, health));
+            DiskHealth health = down.contains(i) ? DiskHealth.SUSPECTED : DiskHealth.HEALTHY;
+            disks.add(disk(i % 4, (i / 4) % 2, i, 100, health));
         }
-        return nodes;
+        return disks;
     }
 
     private static Chosen chosen(PlacementChoice choice) {
@@ -62,63 +62,63 @@ class PlacementTest {
     }
 
     @Test
-    void usesAllNodesWhenClusterSizeEqualsShardCount() {
+    void usesAllDisksWhenClusterSizeEqualsShardCount() {
         Chosen all =
                 chosen(
                         Placement.over(map(fourteen(Set.of())))
                                 .choose(chunk(), StorageClass.STANDARD));
-        assertThat(all.nodes()).hasSize(14).doesNotHaveDuplicates();
+        assertThat(all.disks()).hasSize(14).doesNotHaveDuplicates();
         assertThat(all.alternates()).isEmpty();
         assertThat(all.mapEpoch()).isEqualTo(7);
     }
 
     @Test
     void unhealthyMembersFillLastSlots() {
-        List<NodeInfo> nodes = fourteen(Set.of(1, 2, 5));
-        Chosen choice = chosen(Placement.over(map(nodes)).choose(chunk(), StorageClass.STANDARD));
-        assertThat(choice.nodes()).hasSize(14).doesNotHaveDuplicates();
-        assertThat(choice.nodes().subList(0, 11)).allMatch(n -> n.health().acceptsShards());
-        assertThat(choice.nodes().subList(11, 14)).noneMatch(n -> n.health().acceptsShards());
+        List<DiskInfo> disks = fourteen(Set.of(1, 2, 5));
+        Chosen choice = chosen(Placement.over(map(disks)).choose(chunk(), StorageClass.STANDARD));
+        assertThat(choice.disks()).hasSize(14).doesNotHaveDuplicates();
+        assertThat(choice.disks().subList(0, 11)).allMatch(n -> n.health().acceptsShards());
+        assertThat(choice.disks().subList(11, 14)).noneMatch(n -> n.health().acceptsShards());
     }
 
     @Test
     void reportsTooFewMembers() {
-        List<NodeInfo> nodes = fourteen(Set.of());
-        nodes.removeLast();
-        assertThat(Placement.over(map(nodes)).choose(chunk(), StorageClass.STANDARD))
-                .isInstanceOf(TooFewNodes.class);
+        List<DiskInfo> disks = fourteen(Set.of());
+        disks.removeLast();
+        assertThat(Placement.over(map(disks)).choose(chunk(), StorageClass.STANDARD))
+                .isInstanceOf(TooFewDisks.class);
         assertThat(Placement.over(ClusterMap.EMPTY).choose(chunk(), StorageClass.COMPACT))
-                .isInstanceOf(TooFewNodes.class);
+                .isInstanceOf(TooFewDisks.class);
     }
 
     @Test
     void respectsLimitsAndSpreadsAcrossRacks() {
         for (StorageClass rules : StorageClass.ALL) {
             for (int round = 0; round < 300; round++) {
-                List<NodeInfo> nodes = randomNodes();
-                long datacenters = count(nodes);
+                List<DiskInfo> disks = randomDisks();
+                long datacenters = count(disks);
                 int limit = rules.perDatacenterMax((int) datacenters);
                 ChunkId chunk = chunk();
-                Chosen choice = chosen(Placement.over(map(nodes)).choose(chunk, rules));
-                assertThat(Placement.over(map(nodes)).choose(chunk, rules)).isEqualTo(choice);
+                Chosen choice = chosen(Placement.over(map(disks)).choose(chunk, rules));
+                assertThat(Placement.over(map(disks)).choose(chunk, rules)).isEqualTo(choice);
                 int total = rules.scheme().totalShards();
-                assertThat(choice.nodes()).hasSize(total).doesNotHaveDuplicates();
-                assertThat(choice.nodes()).doesNotContainAnyElementsOf(choice.alternates());
-                perDatacenter(choice.nodes())
+                assertThat(choice.disks()).hasSize(total).doesNotHaveDuplicates();
+                assertThat(choice.disks()).doesNotContainAnyElementsOf(choice.alternates());
+                perDatacenter(choice.disks())
                         .forEach((datacenter, inside) -> {
                             assertThat(inside.size()).isLessThanOrEqualTo(limit);
-                            assertRacksEven(nodes, datacenter, inside);
+                            assertRacksEven(disks, datacenter, inside);
                         });
             }
         }
     }
 
     private static void assertRacksEven(
-            List<NodeInfo> nodes, String datacenter, List<NodeInfo> inside) {
+            List<DiskInfo> disks, String datacenter, List<DiskInfo> inside) {
         Map<String, Integer> used = new HashMap<>();
         inside.forEach(n -> used.merge(n.location().rack(), 1, Integer::sum));
         int most = used.values().stream().mapToInt(i -> i).max().orElseThrow();
-        nodes.stream()
+        disks.stream()
                 .filter(n -> n.location().datacenter().equals(datacenter))
                 .collect(Collectors.groupingBy(n -> n.location().rack(), Collectors.counting()))
                 .forEach((rack, size) ->
@@ -126,55 +126,55 @@ class PlacementTest {
                                 .isGreaterThanOrEqualTo(Math.min(size, most - 1)));
     }
 
-    private List<NodeInfo> randomNodes() {
-        List<NodeInfo> nodes = new ArrayList<>();
+    private List<DiskInfo> randomDisks() {
+        List<DiskInfo> disks = new ArrayList<>();
         int datacenters = 3 + random.nextInt(4);
         for (int dc = 0; dc < datacenters; dc++) {
             int size = 6 + random.nextInt(6);
             for (int i = 0; i < size; i++) {
-                nodes.add(
-                        node(
+                disks.add(
+                        disk(
                                 dc,
                                 random.nextInt(4),
                                 i,
                                 50 + random.nextInt(200),
-                                NodeHealth.HEALTHY));
+                                DiskHealth.HEALTHY));
             }
         }
-        return nodes;
+        return disks;
     }
 
-    /** Returns 5 datacenters with 4 racks of 3 nodes each, in three capacities. */
-    private static List<NodeInfo> weighted() {
-        List<NodeInfo> nodes = new ArrayList<>();
+    /** Returns 5 datacenters with 4 racks of 3 disks each, in three capacities. */
+    private static List<DiskInfo> weighted() {
+        List<DiskInfo> disks = new ArrayList<>();
         for (int dc = 0; dc < 5; dc++) {
             for (int i = 0; i < 12; i++) {
                 long capacity = List.of(100L, 150L, 200L).get(i / 4);
-                nodes.add(node(dc, i % 4, i, capacity, NodeHealth.HEALTHY));
+                disks.add(disk(dc, i % 4, i, capacity, DiskHealth.HEALTHY));
             }
         }
-        return nodes;
+        return disks;
     }
 
-    private static List<NodeInfo> datacenters(int... sizes) {
-        List<NodeInfo> nodes = new ArrayList<>();
+    private static List<DiskInfo> datacenters(int... sizes) {
+        List<DiskInfo> disks = new ArrayList<>();
         for (int dc = 0; dc < sizes.length; dc++) {
             for (int i = 0; i < sizes[dc]; i++) {
-                nodes.add(node(dc, i % 2, i, 100, NodeHealth.HEALTHY));
+                disks.add(disk(dc, i % 2, i, 100, DiskHealth.HEALTHY));
             }
         }
-        return nodes;
+        return disks;
     }
 
     @Test
     void aMapThatCannotHoldTheClassIsRejected() {
         Placement two = Placement.over(map(datacenters(10, 10)));
         assertThat(two.choose(chunk(), StorageClass.GEO))
-                .isEqualTo(new TooFewNodes("GEO needs 3 datacenters, there are 2"));
-        assertThat(chosen(two.choose(chunk(), StorageClass.STANDARD)).nodes()).hasSize(14);
+                .isEqualTo(new TooFewDisks("GEO needs 3 datacenters, there are 2"));
+        assertThat(chosen(two.choose(chunk(), StorageClass.STANDARD)).disks()).hasSize(14);
         assertThat(Placement.over(map(datacenters(10, 10, 1))).choose(chunk(), StorageClass.GEO))
                 .as("4 and 4 and 1")
-                .isInstanceOf(TooFewNodes.class);
+                .isInstanceOf(TooFewDisks.class);
     }
 
     @Test
@@ -183,7 +183,7 @@ class PlacementTest {
         StorageClass bound = StorageClass.COMPACT.within(List.of("dc1", "dc0"));
         for (int round = 0; round < 100; round++) {
             Chosen choice = chosen(Placement.over(map).choose(chunk(), bound));
-            List<NodeInfo> all = new ArrayList<>(choice.nodes());
+            List<DiskInfo> all = new ArrayList<>(choice.disks());
             all.addAll(choice.alternates());
             assertThat(perDatacenter(all).keySet()).containsExactlyInAnyOrder("dc0", "dc1");
             assertThat(all).hasSize(10);
@@ -193,7 +193,7 @@ class PlacementTest {
                 "STANDARD@dc0+dc1 needs 14 disks: the 10 members can hold only 10 shards of a"
                         + " chunk";
         assertThat(Placement.over(map).choose(chunk(), large))
-                .isEqualTo(new TooFewNodes(rejection));
+                .isEqualTo(new TooFewDisks(rejection));
         assertThat(FaultTolerance.of(map, large).rejectionReason()).isEqualTo(rejection);
         assertThat(FaultTolerance.of(map, bound))
                 .isEqualTo(new FaultTolerance(2, 2, 0, 0, 3, 5, ""));
@@ -227,11 +227,11 @@ class PlacementTest {
     @Test
     void placementsNeverExceedComputedShardLimits() {
         for (int round = 0; round < 200; round++) {
-            List<NodeInfo> nodes = randomNodes();
+            List<DiskInfo> disks = randomDisks();
             for (StorageClass rules : StorageClass.ALL) {
-                FaultTolerance tolerance = FaultTolerance.of(map(nodes), rules);
-                Chosen choice = chosen(Placement.over(map(nodes)).choose(chunk(), rules));
-                perDatacenter(choice.nodes())
+                FaultTolerance tolerance = FaultTolerance.of(map(disks), rules);
+                Chosen choice = chosen(Placement.over(map(disks)).choose(chunk(), rules));
+                perDatacenter(choice.disks())
                         .forEach((dc, inside) -> {
                             assertThat(inside.size())
                                     .isLessThanOrEqualTo(tolerance.datacenterShardsMax());
@@ -252,36 +252,36 @@ class PlacementTest {
 
     @Test
     void sharesAreWithinFivePercentOfCapacity() {
-        List<NodeInfo> nodes = weighted();
-        Placement placement = Placement.over(map(nodes));
-        Map<NodeId, Integer> shards = new HashMap<>();
+        List<DiskInfo> disks = weighted();
+        Placement placement = Placement.over(map(disks));
+        Map<DiskId, Integer> shards = new HashMap<>();
         int chunks = 100_000;
         for (int i = 0; i < chunks; i++) {
             chosen(placement.choose(chunk(), StorageClass.STANDARD))
-                    .nodes()
-                    .forEach(node -> shards.merge(node.id(), 1, Integer::sum));
+                    .disks()
+                    .forEach(disk -> shards.merge(disk.id(), 1, Integer::sum));
         }
-        double capacity = nodes.stream().mapToLong(NodeInfo::capacityBytes).sum();
-        for (NodeInfo node : nodes) {
-            double expected = chunks * 14.0 * node.capacityBytes() / capacity;
-            assertThat(shards.getOrDefault(node.id(), 0) / expected)
-                    .as(node.toString())
+        double capacity = disks.stream().mapToLong(DiskInfo::capacityBytes).sum();
+        for (DiskInfo disk : disks) {
+            double expected = chunks * 14.0 * disk.capacityBytes() / capacity;
+            assertThat(shards.getOrDefault(disk.id(), 0) / expected)
+                    .as(disk.toString())
                     .isBetween(0.95, 1.05);
         }
     }
 
     @Test
-    void aNewNodeMovesItsShareAndLittleMore() {
-        List<NodeInfo> before = weighted();
-        List<NodeInfo> after = new ArrayList<>(before);
-        after.add(node(0, 1, 99, 150, NodeHealth.HEALTHY));
+    void aNewDiskMovesItsShareAndLittleMore() {
+        List<DiskInfo> before = weighted();
+        List<DiskInfo> after = new ArrayList<>(before);
+        after.add(disk(0, 1, 99, 150, DiskHealth.HEALTHY));
         Placement larger = Placement.over(map(after));
         Placement smaller = Placement.over(map(before));
         int moved = 0;
         int chunks = 5_000;
         for (int i = 0; i < chunks; i++) {
             ChunkId chunk = chunk();
-            Set<NodeId> now = ids(larger.choose(chunk, StorageClass.STANDARD));
+            Set<DiskId> now = ids(larger.choose(chunk, StorageClass.STANDARD));
             now.removeAll(ids(smaller.choose(chunk, StorageClass.STANDARD)));
             moved += now.size();
         }
@@ -289,17 +289,17 @@ class PlacementTest {
         assertThat(fraction).isBetween(0.8 / 61, 3.0 / 61);
     }
 
-    private static Set<NodeId> ids(PlacementChoice choice) {
-        Set<NodeId> ids = new HashSet<>();
-        chosen(choice).nodes().forEach(node -> ids.add(node.id()));
+    private static Set<DiskId> ids(PlacementChoice choice) {
+        Set<DiskId> ids = new HashSet<>();
+        chosen(choice).disks().forEach(disk -> ids.add(disk.id()));
         return ids;
     }
 
-    private static long count(List<NodeInfo> nodes) {
-        return nodes.stream().map(n -> n.location().datacenter()).distinct().count();
+    private static long count(List<DiskInfo> disks) {
+        return disks.stream().map(n -> n.location().datacenter()).distinct().count();
     }
 
-    private static Map<String, List<NodeInfo>> perDatacenter(List<NodeInfo> nodes) {
-        return nodes.stream().collect(Collectors.groupingBy(n -> n.location().datacenter()));
+    private static Map<String, List<DiskInfo>> perDatacenter(List<DiskInfo> disks) {
+        return disks.stream().collect(Collectors.groupingBy(n -> n.location().datacenter()));
     }
 }

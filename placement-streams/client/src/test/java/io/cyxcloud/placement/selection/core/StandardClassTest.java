@@ -7,12 +7,12 @@ import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.FailureDomain;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
@@ -36,37 +36,37 @@ class StandardClassTest {
 
     private final Random random = new Random(Seeds.next());
 
-    private static NodeInfo disk(int host, int disk, NodeLocation location, long capacityBytes) {
-        return new NodeInfo(
-                new NodeId("m" + host + "-d" + disk),
+    private static DiskInfo disk(int host, int disk, DiskLocation location, long capacityBytes) {
+        return new DiskInfo(
+                new DiskId("m" + host + "-d" + disk),
                 location,
-                new NodeEndpoint("h", 1),
+                new DiskEndpoint("h", 1),
                 capacityBytes,
-                NodeHealth.HEALTHY);
+                DiskHealth.HEALTHY);
     }
 
-    private static List<NodeInfo> hosts(int... diskCounts) {
-        List<NodeInfo> nodes = new ArrayList<>();
+    private static List<DiskInfo> hosts(int... diskCounts) {
+        List<DiskInfo> disks = new ArrayList<>();
         for (int host = 0; host < diskCounts.length; host++) {
             for (int disk = 0; disk < diskCounts[host]; disk++) {
-                nodes.add(
-                        disk(host, disk, new NodeLocation("dc", "r", "m" + host, ""), DISK_BYTES));
+                disks.add(
+                        disk(host, disk, new DiskLocation("dc", "r", "m" + host, ""), DISK_BYTES));
             }
         }
-        return nodes;
+        return disks;
     }
 
-    private static ClusterMap map(List<NodeInfo> nodes) {
+    private static ClusterMap map(List<DiskInfo> disks) {
         return new ClusterMap(
-                1, nodes.stream().sorted(Comparator.comparing(NodeInfo::id)).toList());
+                1, disks.stream().sorted(Comparator.comparing(DiskInfo::id)).toList());
     }
 
-    private static String scheme(List<NodeInfo> nodes) {
-        return StandardClass.of(map(nodes)).scheme().family().label();
+    private static String scheme(List<DiskInfo> disks) {
+        return StandardClass.of(map(disks)).scheme().family().label();
     }
 
-    private static NodeInfo with(NodeInfo node, NodeHealth health, @Nullable AdminState state) {
-        return new NodeInfo(
+    private static DiskInfo with(DiskInfo node, DiskHealth health, @Nullable AdminState state) {
+        return new DiskInfo(
                 node.id(), node.location(), node.endpoint(), node.capacityBytes(), health, state);
     }
 
@@ -90,24 +90,24 @@ class StandardClassTest {
 
     @Test
     void aSmallDiskDoesNotShrinkTheCluster() {
-        List<NodeInfo> nodes = hosts(3);
-        nodes.add(disk(0, 3, nodes.getFirst().location(), DISK_BYTES / 10));
-        assertThat(scheme(nodes)).isEqualTo("RS(1,2)");
-        assertThat(Protection.of(map(nodes)).usableBytes()).isGreaterThan(DISK_BYTES);
+        List<DiskInfo> disks = hosts(3);
+        disks.add(disk(0, 3, disks.getFirst().location(), DISK_BYTES / 10));
+        assertThat(scheme(disks)).isEqualTo("RS(1,2)");
+        assertThat(Protection.of(map(disks)).usableBytes()).isGreaterThan(DISK_BYTES);
     }
 
     @Test
-    void failedNodesCountAndDrainingOnesDoNot() {
-        List<NodeInfo> nodes = hosts(4);
-        nodes.set(0, with(nodes.getFirst(), NodeHealth.FAILED, null));
-        assertThat(scheme(nodes)).isEqualTo("RS(2,2)");
-        nodes.set(
+    void failedDisksCountAndDrainingOnesDoNot() {
+        List<DiskInfo> disks = hosts(4);
+        disks.set(0, with(disks.getFirst(), DiskHealth.FAILED, null));
+        assertThat(scheme(disks)).isEqualTo("RS(2,2)");
+        disks.set(
                 0,
                 with(
-                        nodes.getFirst(),
-                        NodeHealth.DRAINING,
+                        disks.getFirst(),
+                        DiskHealth.DRAINING,
                         new AdminState(AdminStateKind.DRAIN, 1, 0, 0)));
-        assertThat(scheme(nodes)).isEqualTo("RS(1,2)");
+        assertThat(scheme(disks)).isEqualTo("RS(1,2)");
     }
 
     @Test
@@ -120,7 +120,7 @@ class StandardClassTest {
 
     @Test
     void countsASharedFileSystemOnce() {
-        NodeLocation shared = new NodeLocation("dc", "r", "m0", "fs");
+        DiskLocation shared = new DiskLocation("dc", "r", "m0", "fs");
         Protection protection =
                 Protection.of(
                         map(
@@ -142,9 +142,9 @@ class StandardClassTest {
                     random.ints(3 + random.nextInt(2), size, size + 2)
                             .limit(size == 3 ? 3 : 4)
                             .toArray();
-            List<NodeInfo> nodes = hosts(counts);
+            List<DiskInfo> disks = hosts(counts);
             double best = 0;
-            for (int subset = 1; subset < 1 << nodes.size(); subset++) {
+            for (int subset = 1; subset < 1 << disks.size(); subset++) {
                 int fullest = 0;
                 int shift = 0;
                 for (int count : counts) {
@@ -157,7 +157,7 @@ class StandardClassTest {
                 int total = Integer.bitCount(subset);
                 best = Math.max(best, (double) (total - fullest - 1) / total);
             }
-            RedundancyScheme scheme = StandardClass.of(map(nodes)).scheme();
+            RedundancyScheme scheme = StandardClass.of(map(disks)).scheme();
             assertThat((double) scheme.dataShards() / scheme.totalShards())
                     .as(Arrays.toString(counts))
                     .isEqualTo(best);
@@ -167,8 +167,8 @@ class StandardClassTest {
     @Test
     void everyPlacementSurvivesWhatIsPromised() {
         for (int round = 0; round < 60; round++) {
-            List<NodeInfo> nodes = randomCluster();
-            ClusterMap map = map(nodes);
+            List<DiskInfo> disks = randomCluster();
+            ClusterMap map = map(disks);
             StorageClass standard = StandardClass.of(map);
             RedundancyScheme scheme = standard.scheme();
             Protection protection = Protection.of(map);
@@ -186,7 +186,7 @@ class StandardClassTest {
                     assertThat(domains.dataSurvives()).as("%s of %s", kind, map).isPositive();
                     assertThat(domains.writesSurvive()).as("%s of %s", kind, map).isPositive();
                 }
-                List<NodeInfo> placed = choose(map, standard).nodes();
+                List<DiskInfo> placed = choose(map, standard).disks();
                 assertThat(placed).doesNotHaveDuplicates().hasSize(scheme.totalShards());
                 long lost =
                         placed.stream()
@@ -202,15 +202,15 @@ class StandardClassTest {
                         .isLessThanOrEqualTo(scheme.parityShards());
 
                 List<String> names =
-                        new ArrayList<>(nodes.stream().map(kind::nameOf).distinct().toList());
+                        new ArrayList<>(disks.stream().map(kind::nameOf).distinct().toList());
                 Collections.shuffle(names, random);
                 List<String> down = names.subList(0, domains.writesSurvive());
                 ClusterMap degraded =
                         map(
-                                nodes.stream()
+                                disks.stream()
                                         .map(n ->
                                                 down.contains(kind.nameOf(n))
-                                                        ? with(n, NodeHealth.FAILED, null)
+                                                        ? with(n, DiskHealth.FAILED, null)
                                                         : n)
                                         .toList());
                 assertThat(StandardClass.of(degraded)).isEqualTo(standard);
@@ -221,22 +221,22 @@ class StandardClassTest {
         }
     }
 
-    private List<NodeInfo> randomCluster() {
-        List<NodeInfo> nodes = new ArrayList<>();
+    private List<DiskInfo> randomCluster() {
+        List<DiskInfo> disks = new ArrayList<>();
         int datacenters = random.nextBoolean() ? 1 : 1 + random.nextInt(4);
         int racks = random.nextBoolean() ? 1 : 1 + random.nextInt(3);
         for (int host = 1 + random.nextInt(7); host > 0; host--) {
             var location =
-                    new NodeLocation(
+                    new DiskLocation(
                             "dc" + random.nextInt(datacenters),
                             "r" + random.nextInt(racks),
                             "m" + host,
                             "");
             for (int disk = 1 + random.nextInt(6); disk > 0; disk--) {
-                nodes.add(disk(host, disk, location, DISK_BYTES * (1 + random.nextInt(8))));
+                disks.add(disk(host, disk, location, DISK_BYTES * (1 + random.nextInt(8))));
             }
         }
-        return nodes;
+        return disks;
     }
 
     private PlacementChoice.Chosen choose(ClusterMap map, StorageClass storageClass) {
@@ -245,9 +245,9 @@ class StandardClassTest {
         return (PlacementChoice.Chosen) Placement.over(map).choose(chunk, storageClass);
     }
 
-    /** Returns the shards that a writer can store: on any accepting node, within the host limit. */
+    /** Returns the shards that a writer can store: on any accepting disk, within the host limit. */
     private static long storable(PlacementChoice.Chosen chosen) {
-        return Stream.concat(chosen.nodes().stream(), chosen.alternates().stream())
+        return Stream.concat(chosen.disks().stream(), chosen.alternates().stream())
                 .filter(node -> node.health().acceptsShards())
                 .collect(Collectors.groupingBy(FailureDomain.HOST::nameOf, Collectors.counting()))
                 .values()

@@ -34,7 +34,7 @@ final class BucketRows {
                             Tables.OWNER_ID.is(created.owner()),
                             Tables.LOCATION.is(created.location()),
                             Tables.VERSIONING.is(
-                                    NodeRows.lower(
+                                    DiskRows.lower(
                                             created.objectLock()
                                                     ? BucketVersioning.ENABLED
                                                     : BucketVersioning.UNVERSIONED)),
@@ -44,7 +44,7 @@ final class BucketRows {
                     out.update(
                             Tables.BUCKETS,
                             Tables.BUCKET_ID.is(changed.bucket().value()),
-                            Tables.VERSIONING.is(NodeRows.lower(changed.rules().versioning())),
+                            Tables.VERSIONING.is(DiskRows.lower(changed.rules().versioning())),
                             Tables.OBJECT_LOCK.is(changed.rules().objectLock()));
             case BucketDeleted deleted ->
                     out.update(

@@ -52,8 +52,8 @@ final class ChunkRows {
                                     redirected.shard(),
                                     at,
                                     Tables.EVENT.is("redirected"),
-                                    Tables.FROM_NODE.is(redirected.from().value()),
-                                    Tables.TO_NODE.is(redirected.to().value())));
+                                    Tables.FROM_DISK.is(redirected.from().value()),
+                                    Tables.TO_DISK.is(redirected.to().value())));
             case ShardMoveRequested requested ->
                     out.put(
                             Tables.SHARD_MOVES,
@@ -61,8 +61,8 @@ final class ChunkRows {
                                     requested.shard(),
                                     at,
                                     Tables.EVENT.is("requested"),
-                                    Tables.FROM_NODE.is(requested.from().value()),
-                                    Tables.TO_NODE.is(requested.to().value()),
+                                    Tables.FROM_DISK.is(requested.from().value()),
+                                    Tables.TO_DISK.is(requested.to().value()),
                                     Tables.REASON.is(requested.reason())));
         }
     }
@@ -74,7 +74,7 @@ final class ChunkRows {
                             Tables.SHARDS,
                             Cells.of(
                                     stored.shard(),
-                                    Tables.NODE.is(stored.node().value()),
+                                    Tables.DISK.is(stored.disk().value()),
                                     Tables.SIZE_BYTES.is((long) stored.sizeBytes()),
                                     Tables.STORED_AT.is(stored.atMs())));
             case ShardMissing missing ->
@@ -82,7 +82,7 @@ final class ChunkRows {
             case ShardCorrupt corrupt ->
                     recordLoss(event, "corrupt", corrupt.reporter(), corrupt.detail(), at, out);
             case ShardDeleted _ -> deleteShardRow(event, out);
-            case ShardRetired _ -> {} // The row stays until the node reports ShardDeleted.
+            case ShardRetired _ -> {} // The row stays until the disk reports ShardDeleted.
         }
     }
 
@@ -126,7 +126,7 @@ final class ChunkRows {
     }
 
     private static void deleteShardRow(ShardEvent event, RowChanges out) {
-        out.delete(Tables.SHARDS, Cells.of(event.shard(), Tables.NODE.is(event.node().value())));
+        out.delete(Tables.SHARDS, Cells.of(event.shard(), Tables.DISK.is(event.disk().value())));
     }
 
     private static void recordLoss(
@@ -143,7 +143,7 @@ final class ChunkRows {
                         event.shard(),
                         at,
                         Tables.EVENT.is(lossKind),
-                        Tables.NODE.is(event.node().value()),
+                        Tables.DISK.is(event.disk().value()),
                         Tables.REPORTER.is(reporter),
                         Tables.REASON.is(reason)));
     }

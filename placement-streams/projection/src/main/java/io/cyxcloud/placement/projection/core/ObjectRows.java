@@ -20,8 +20,8 @@ import io.cyxcloud.events.object.ObjectEvent.KeysRewrapped;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
-import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
 import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectPurged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
@@ -133,7 +133,7 @@ final class ObjectRows {
                             Tables.STREAMS.is(streams(new Streamed(committed.part().streams()))));
             case UploadCompleted completed -> deleteUpload(completed.upload(), out);
             case UploadAborted aborted -> deleteUpload(aborted.upload(), out);
-            case ObjectErased _,
+            case ObjectPurged _,
                     BucketFenced _,
                     BucketUnfenced _,
                     CloneChanged _,

@@ -21,9 +21,9 @@ public final class ProjectedTopics {
 
     public static final List<ProjectedTopic<?>> ALL =
             List.of(
-                    new ProjectedTopic<>(Topics.CLUSTER_MAP, NodeRows::write),
-                    new ProjectedTopic<>(Topics.HEARTBEATS, NodeRows::write),
-                    new ProjectedTopic<>(Topics.NODE_EVENTS, NodeRows::write),
+                    new ProjectedTopic<>(Topics.CLUSTER_MAP, DiskRows::write),
+                    new ProjectedTopic<>(Topics.HEARTBEATS, DiskRows::write),
+                    new ProjectedTopic<>(Topics.DISK_EVENTS, DiskRows::write),
                     new ProjectedTopic<>(Topics.IDENTITY_EVENTS, BucketRows::write),
                     new ProjectedTopic<>(Topics.BUCKET_EVENTS, BucketRows::write),
                     new ProjectedTopic<>(Topics.OBJECT_EVENTS, ObjectRows::write),

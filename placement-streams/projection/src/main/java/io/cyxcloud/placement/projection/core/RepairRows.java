@@ -23,7 +23,7 @@ final class RepairRows {
                             Cells.of(
                                     new ShardId(scheduled.shard().chunk(), target.index()),
                                     at,
-                                    Tables.TO_NODE.is(target.node().value()),
+                                    Tables.TO_DISK.is(target.disk().value()),
                                     Tables.ATTEMPT.is(scheduled.attempt()),
                                     Tables.REASON.is(scheduled.reason())));
                 }
@@ -42,15 +42,15 @@ final class RepairRows {
                             event.shard(),
                             at,
                             Tables.OUTCOME.is("done"),
-                            Tables.FROM_NODE.is(moved.from().value()),
-                            Tables.TO_NODE.is(moved.to().value()),
+                            Tables.FROM_DISK.is(moved.from().value()),
+                            Tables.TO_DISK.is(moved.to().value()),
                             Tables.SHARDS_READ.is(moved.sources().size()));
             case RepairFailed failed ->
                     Cells.of(
                             event.shard(),
                             at,
                             Tables.OUTCOME.is("failed"),
-                            Tables.TO_NODE.is(failed.target().value()),
+                            Tables.TO_DISK.is(failed.target().value()),
                             Tables.ATTEMPT.is(failed.attempt()),
                             Tables.REASON.is(failed.reason()));
             case RepairCancelled cancelled ->
@@ -58,7 +58,7 @@ final class RepairRows {
                             event.shard(),
                             at,
                             Tables.OUTCOME.is("cancelled"),
-                            Tables.TO_NODE.is(cancelled.target().value()),
+                            Tables.TO_DISK.is(cancelled.target().value()),
                             Tables.ATTEMPT.is(cancelled.attempt()),
                             Tables.REASON.is(cancelled.reason()));
         };

@@ -14,7 +14,7 @@ public final class Tables {
     static final Column<Long> AT = Column.time("at");
     static final Column<String> REASON = Column.text("reason");
 
-    static final Column<String> NODE = Column.text("disk");
+    static final Column<String> DISK = Column.text("disk");
     static final Column<String> DATACENTER = Column.text("datacenter");
     static final Column<String> RACK = Column.text("rack");
     static final Column<String> ADDRESS = Column.text("address");
@@ -72,8 +72,8 @@ public final class Tables {
     static final Column<Long> STORED_AT = Column.time("stored_at");
 
     static final Column<String> REPORTER = Column.text("reporter");
-    static final Column<String> FROM_NODE = Column.text("from_disk");
-    static final Column<String> TO_NODE = Column.text("to_disk");
+    static final Column<String> FROM_DISK = Column.text("from_disk");
+    static final Column<String> TO_DISK = Column.text("to_disk");
     static final Column<Integer> ATTEMPT = Column.integer("attempt");
     static final Column<String> OUTCOME = Column.text("outcome");
     static final Column<Integer> SHARDS_READ = Column.integer("shards_read");
@@ -100,10 +100,10 @@ public final class Tables {
     static final Column<String> SOURCE_ADDRESS = Column.text("source_address");
     static final Column<String> USER_AGENT = Column.text("user_agent");
 
-    public static final Table NODES =
+    public static final Table DISKS =
             table(
                     "disks",
-                    List.of(NODE),
+                    List.of(DISK),
                     DATACENTER,
                     RACK,
                     ADDRESS,
@@ -114,7 +114,7 @@ public final class Tables {
                     LIVE_BYTES,
                     SOFTWARE,
                     LAST_HEARTBEAT_AT);
-    public static final Table NODE_EVENTS = eventTable("disk_events", NODE, EVENT, REASON);
+    public static final Table DISK_EVENTS = eventTable("disk_events", DISK, EVENT, REASON);
     public static final Table USERS =
             table("users", List.of(OWNER_ID), NAME, CREATED_AT, DELETED_AT);
     public static final Table BUCKETS =
@@ -178,7 +178,7 @@ public final class Tables {
     public static final Table SHARDS =
             table(
                     "shards",
-                    List.of(STREAM_ID, CHUNK_INDEX, SHARD_INDEX, NODE),
+                    List.of(STREAM_ID, CHUNK_INDEX, SHARD_INDEX, DISK),
                     SIZE_BYTES,
                     STORED_AT);
     public static final Table SHARD_LOSSES =
@@ -187,7 +187,7 @@ public final class Tables {
                     STREAM_ID,
                     CHUNK_INDEX,
                     SHARD_INDEX,
-                    NODE,
+                    DISK,
                     EVENT,
                     REPORTER,
                     REASON);
@@ -197,8 +197,8 @@ public final class Tables {
                     STREAM_ID,
                     CHUNK_INDEX,
                     SHARD_INDEX,
-                    FROM_NODE,
-                    TO_NODE,
+                    FROM_DISK,
+                    TO_DISK,
                     EVENT,
                     REASON);
     public static final Table REPAIR_COMMANDS =
@@ -208,7 +208,7 @@ public final class Tables {
                     AT,
                     STREAM_ID,
                     CHUNK_INDEX,
-                    TO_NODE,
+                    TO_DISK,
                     ATTEMPT,
                     REASON);
     public static final Table REPAIRS =
@@ -218,8 +218,8 @@ public final class Tables {
                     CHUNK_INDEX,
                     SHARD_INDEX,
                     OUTCOME,
-                    FROM_NODE,
-                    TO_NODE,
+                    FROM_DISK,
+                    TO_DISK,
                     ATTEMPT,
                     SHARDS_READ,
                     REASON);
@@ -254,8 +254,8 @@ public final class Tables {
 
     public static final List<Table> ALL =
             List.of(
-                    NODES,
-                    NODE_EVENTS,
+                    DISKS,
+                    DISK_EVENTS,
                     USERS,
                     BUCKETS,
                     OBJECTS,

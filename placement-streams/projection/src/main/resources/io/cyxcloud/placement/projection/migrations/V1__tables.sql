@@ -234,7 +234,7 @@ from usage_lines l
 join (
     select distinct on (day) day, statement from usage_closings order by day, log_offset
 ) closed using (day, statement);
-comment on view usage is 'Usage of tenants (by owner_id) and disks (of kind node) on closed days';
+comment on view usage is 'Usage of tenants (by owner_id) and disks on closed days';
 
 create table access_log (
     log_partition integer,

@@ -24,7 +24,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how placements, shard events and changes in node availability affect a chunk and its
+ * Decides how placements, shard events and changes in disk availability affect a chunk and its
  * stream.
  *
  * @param trims the latest history trim of each object partition, by partition
@@ -32,12 +32,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record ChunkDecider(
         GarbageLimits limits,
-        UnavailableNodes unavailable,
+        UnavailableDisks unavailable,
         Map<Integer, HistoryTrimmed> trims,
         long logMs) {
     /**
      * An older retirement is being folded again by a rebuild, and the shard may since have moved
-     * back to that node. If the copy is still retired, the next scan of its node deletes it.
+     * back to that disk. If the copy is still retired, the next scan of its disk deletes it.
      */
     static final long RETIREMENT_AGE_MAX_MS = 3_600_000;
 
@@ -73,7 +73,7 @@ public record ChunkDecider(
             after = ChunkFold.release(after); // from a writer that lost its claim
             stream = GenerationDecider.deleteFrom(stream, logMs, limits);
         }
-        StreamChange change = new StreamChange(found, StreamFold.heldBy(stream, after.nodes()));
+        StreamChange change = new StreamChange(found, StreamFold.heldBy(stream, after.disks()));
         return transition(chunk, before, after, change, List.of());
     }
 
@@ -110,7 +110,7 @@ public record ChunkDecider(
     }
 
     /**
-     * Evaluates a chunk again, because the availability of one of its nodes has changed. Retired
+     * Evaluates a chunk again, because the availability of one of its disks has changed. Retired
      * copies are deleted again, because the earlier deletion may have failed.
      */
     public ChunkDecision revisit(ChunkId chunk, ChunkRow row) {
@@ -123,7 +123,7 @@ public record ChunkDecider(
                 isChanged ? transition.events() : List.of(),
                 ChunkHealthEvaluator.surplusCopies(row, unavailable),
                 row.holders().stream()
-                        .filter(holder -> holder.retired() && unavailable.isStable(holder.node()))
+                        .filter(holder -> holder.retired() && unavailable.isStable(holder.disk()))
                         .toList());
     }
 
@@ -135,7 +135,7 @@ public record ChunkDecider(
         }
         return chunk.released() && chunk.holders().isEmpty()
                 ? StreamFold.chunkDeleted(stream, logMs, limits)
-                : StreamFold.heldBy(stream, chunk.nodes());
+                : StreamFold.heldBy(stream, chunk.disks());
     }
 
     private ChunkDecision transition(
@@ -169,7 +169,7 @@ public record ChunkDecider(
     private static List<ShardHolder> copyOf(ShardEvent event, ChunkRow row) {
         return row.holders().stream()
                 .filter(holder -> holder.index() == event.shard().index())
-                .filter(holder -> holder.node().equals(event.node()))
+                .filter(holder -> holder.disk().equals(event.disk()))
                 .toList();
     }
 }

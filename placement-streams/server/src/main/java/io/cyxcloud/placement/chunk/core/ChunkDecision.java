@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param row the chunk's new row; null if it is unchanged
  * @param stream the change to the row of the chunk's stream; null if there is none
  * @param surplus copies to retire. The row changes only when the ShardRetired event is consumed,
- *     which orders it with the nodes' own events and protects a shard's last copy. Until then the
+ *     which orders it with the disks' own events and protects a shard's last copy. Until then the
  *     event may be emitted again, which is harmless.
- * @param deletions copies that their nodes must delete
+ * @param deletions copies that their disks must delete
  */
 public record ChunkDecision(
         ChunkId chunk,

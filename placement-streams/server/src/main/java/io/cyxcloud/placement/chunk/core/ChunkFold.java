@@ -13,7 +13,7 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.placement.api.row.ShardMove;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.ChunkShape;
@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
  */
 public final class ChunkFold {
     private static final Comparator<ShardHolder> ORDER =
-            Comparator.comparingInt(ShardHolder::index).thenComparing(ShardHolder::node);
+            Comparator.comparingInt(ShardHolder::index).thenComparing(ShardHolder::disk);
 
     private ChunkFold() {}
 
@@ -39,8 +39,8 @@ public final class ChunkFold {
         return switch (event) {
             case ChunkPlaced placed -> {
                 List<ShardHolder> holders = row.holders();
-                for (int i = 0; i < placed.nodes().size(); i++) {
-                    holders = assign(holders, i, placed.nodes().get(i), true);
+                for (int i = 0; i < placed.disks().size(); i++) {
+                    holders = assign(holders, i, placed.disks().get(i), true);
                 }
                 ChunkShape shape =
                         new ChunkShape(
@@ -85,7 +85,7 @@ public final class ChunkFold {
                     row.holders().stream()
                             .filter(holder ->
                                     holder.index() != event.shard().index()
-                                            || !holder.node().equals(event.node()))
+                                            || !holder.disk().equals(event.disk()))
                             .toList();
             return row.withHolders(remaining);
         }
@@ -96,7 +96,7 @@ public final class ChunkFold {
                 update(
                         row.holders(),
                         event.shard().index(),
-                        event.node(),
+                        event.disk(),
                         old ->
                                 switch (event) {
                                     case ShardStored _ -> old.withState(ShardState.STORED);
@@ -131,7 +131,7 @@ public final class ChunkFold {
     }
 
     /**
-     * Marks the chunk as released. Its shards are then deleted from every node that may hold one,
+     * Marks the chunk as released. Its shards are then deleted from every disk that may hold one,
      * whatever their recorded state.
      */
     public static ChunkRow release(ChunkRow row) {
@@ -140,27 +140,27 @@ public final class ChunkFold {
     }
 
     /**
-     * Returns whether this node and at least one other store the shard. It depends only on shard
+     * Returns whether this disk and at least one other store the shard. It depends only on shard
      * events, so that the interleaving with placements does not affect the row.
      */
     private static boolean mayRetire(ChunkRow row, ShardEvent event) {
-        List<NodeId> copies =
+        List<DiskId> copies =
                 row.holders().stream()
                         .filter(holder -> holder.index() == event.shard().index())
                         .filter(holder -> holder.state() == ShardState.STORED)
-                        .map(ShardHolder::node)
+                        .map(ShardHolder::disk)
                         .toList();
-        return !row.released() && copies.size() > 1 && copies.contains(event.node());
+        return !row.released() && copies.size() > 1 && copies.contains(event.disk());
     }
 
     private static List<ShardHolder> assign(
-            List<ShardHolder> holders, int index, NodeId node, boolean assigned) {
-        return update(holders, index, node, old -> old.withAssigned(assigned));
+            List<ShardHolder> holders, int index, DiskId disk, boolean assigned) {
+        return update(holders, index, disk, old -> old.withAssigned(assigned));
     }
 
     private static List<ShardHolder> update(
-            List<ShardHolder> holders, int index, NodeId node, UnaryOperator<ShardHolder> change) {
-        ShardHolder blank = new ShardHolder(index, node, false, ShardState.NOT_SEEN);
+            List<ShardHolder> holders, int index, DiskId disk, UnaryOperator<ShardHolder> change) {
+        ShardHolder blank = new ShardHolder(index, disk, false, ShardState.NOT_SEEN);
         List<ShardHolder> out = new ArrayList<>(holders.size() + 1);
         ShardHolder old = blank;
         for (ShardHolder holder : holders) {

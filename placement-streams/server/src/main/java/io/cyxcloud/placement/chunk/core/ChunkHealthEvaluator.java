@@ -6,7 +6,7 @@ import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.placement.api.row.ShardMove;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.ChunkShape;
@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Evaluates a chunk's health from its row and the set of unavailable nodes. */
+/** Evaluates a chunk's health from its row and the set of unavailable disks. */
 public final class ChunkHealthEvaluator {
     private ChunkHealthEvaluator() {}
 
@@ -30,20 +30,20 @@ public final class ChunkHealthEvaluator {
         return row.shape() != null && row.storedMax() >= row.shape().scheme().writeQuorum();
     }
 
-    /** Returns the indexes of the shards stored on nodes that are not down. */
-    static BitSet availableShards(ChunkRow row, UnavailableNodes unavailable) {
+    /** Returns the indexes of the shards stored on disks that are not down. */
+    static BitSet availableShards(ChunkRow row, UnavailableDisks unavailable) {
         return stored(
                 row.holders().stream()
-                        .filter(holder -> !unavailable.down().contains(holder.node()))
+                        .filter(holder -> !unavailable.down().contains(holder.disk()))
                         .toList());
     }
 
-    /** Returns the chunk's health. Shards on nodes that are down are unavailable. */
-    public static ChunkHealth health(ChunkRow row, UnavailableNodes unavailable) {
+    /** Returns the chunk's health. Shards on disks that are down are unavailable. */
+    public static ChunkHealth health(ChunkRow row, UnavailableDisks unavailable) {
         BitSet availableShards = availableShards(row, unavailable);
         BitSet missing = new BitSet();
         for (ShardHolder holder : row.holders()) {
-            boolean isDown = unavailable.down().contains(holder.node());
+            boolean isDown = unavailable.down().contains(holder.disk());
             switch (holder.state()) {
                 case STORED -> {
                     if (isDown) {
@@ -65,7 +65,7 @@ public final class ChunkHealthEvaluator {
         int availableCount = availableShards.cardinality();
         ShardMove move = row.move();
         boolean isMoving = move != null && isMoving(row, move, unavailable);
-        availableShards.andNot(shardsOnStableNodes(row, unavailable));
+        availableShards.andNot(shardsOnStableDisks(row, unavailable));
         if (move != null && isMoving) {
             availableShards.set(move.index());
         }
@@ -76,29 +76,29 @@ public final class ChunkHealthEvaluator {
     }
 
     /**
-     * Returns how many of the chunk's shards are on this draining node and on no stable node. The
-     * chunk depends on the node until this is 0. Returns 0 for a chunk that is released or may
+     * Returns how many of the chunk's shards are on this draining disk and on no stable disk. The
+     * chunk depends on the disk until this is 0. Returns 0 for a chunk that is released or may
      * never be committed.
      */
-    public static int dependentShardCount(ChunkRow row, NodeId node, UnavailableNodes unavailable) {
+    public static int dependentShardCount(ChunkRow row, DiskId disk, UnavailableDisks unavailable) {
         if (row.shape() == null || row.released() || !(hasQuorum(row) || row.overdue())) {
             return 0;
         }
-        BitSet onNode = new BitSet();
+        BitSet onDisk = new BitSet();
         row.holders().stream()
                 .filter(holder -> holder.state() == ShardState.STORED)
-                .filter(holder -> holder.node().equals(node))
-                .forEach(holder -> onNode.set(holder.index()));
-        onNode.andNot(shardsOnStableNodes(row, unavailable));
-        return onNode.cardinality();
+                .filter(holder -> holder.disk().equals(disk))
+                .forEach(holder -> onDisk.set(holder.index()));
+        onDisk.andNot(shardsOnStableDisks(row, unavailable));
+        return onDisk.cardinality();
     }
 
     /**
      * Returns the duplicate copies that can be deleted, provided that every shard is on a stable
-     * node. The source of a move is removed first. Next is the original copy on a node that was
+     * disk. The source of a move is removed first. Next is the original copy on a disk that was
      * unavailable, because its replacement was placed to fit the rest of the chunk.
      */
-    public static List<ShardHolder> surplusCopies(ChunkRow row, UnavailableNodes unavailable) {
+    public static List<ShardHolder> surplusCopies(ChunkRow row, UnavailableDisks unavailable) {
         ChunkShape shape = row.shape();
         if (shape == null
                 || row.released()
@@ -108,7 +108,7 @@ public final class ChunkHealthEvaluator {
         Map<Integer, List<ShardHolder>> copies =
                 row.holders().stream()
                         .filter(holder -> holder.state() == ShardState.STORED)
-                        .filter(holder -> unavailable.isStable(holder.node()))
+                        .filter(holder -> unavailable.isStable(holder.disk()))
                         .collect(Collectors.groupingBy(ShardHolder::index));
         if (copies.size() < shape.scheme().totalShards()) {
             return List.of();
@@ -120,15 +120,15 @@ public final class ChunkHealthEvaluator {
 
     private static Comparator<ShardHolder> keptFirst(@Nullable ShardMove move) {
         return Comparator.<ShardHolder>comparingInt(copy -> removalPriority(copy, move))
-                .thenComparing(ShardHolder::node);
+                .thenComparing(ShardHolder::disk);
     }
 
     private static int removalPriority(ShardHolder copy, @Nullable ShardMove move) {
         if (move != null && move.index() == copy.index()) {
-            if (copy.node().equals(move.to())) {
+            if (copy.disk().equals(move.to())) {
                 return 0;
             }
-            if (copy.node().equals(move.from())) {
+            if (copy.disk().equals(move.from())) {
                 return 3;
             }
         }
@@ -137,14 +137,14 @@ public final class ChunkHealthEvaluator {
 
     /**
      * Returns whether the move is pending: its target is stable, and its source is the only stable
-     * node with the shard.
+     * disk with the shard.
      */
-    private static boolean isMoving(ChunkRow row, ShardMove move, UnavailableNodes unavailable) {
+    private static boolean isMoving(ChunkRow row, ShardMove move, UnavailableDisks unavailable) {
         return unavailable.isStable(move.to())
                 && row.holders().stream()
                         .filter(holder -> holder.index() == move.index())
                         .filter(holder -> holder.state() == ShardState.STORED)
-                        .map(ShardHolder::node)
+                        .map(ShardHolder::disk)
                         .filter(unavailable::isStable)
                         .toList()
                         .equals(List.of(move.from()));
@@ -155,7 +155,7 @@ public final class ChunkHealthEvaluator {
      * released.
      */
     public static Optional<ChunkLocation> locate(
-            ChunkId chunk, ChunkRow row, UnavailableNodes unavailable) {
+            ChunkId chunk, ChunkRow row, UnavailableDisks unavailable) {
         ChunkShape shape = row.shape();
         if (shape == null || row.released()) {
             return Optional.empty();
@@ -172,7 +172,7 @@ public final class ChunkHealthEvaluator {
                                 .map(holder ->
                                         new ShardLocation(
                                                 holder.index(),
-                                                holder.node(),
+                                                holder.disk(),
                                                 holder.state() == ShardState.STORED))
                                 .toList(),
                         health(row, unavailable),
@@ -196,7 +196,7 @@ public final class ChunkHealthEvaluator {
         return unreportedShards;
     }
 
-    /** Returns the indexes of the shards stored on any node, including nodes that are down. */
+    /** Returns the indexes of the shards stored on any disk, including disks that are down. */
     static BitSet stored(List<ShardHolder> holders) {
         BitSet indexes = new BitSet();
         for (ShardHolder holder : holders) {
@@ -207,11 +207,11 @@ public final class ChunkHealthEvaluator {
         return indexes;
     }
 
-    /** Returns the indexes of the shards stored on a node that is neither down nor draining. */
-    private static BitSet shardsOnStableNodes(ChunkRow row, UnavailableNodes unavailable) {
+    /** Returns the indexes of the shards stored on a disk that is neither down nor draining. */
+    private static BitSet shardsOnStableDisks(ChunkRow row, UnavailableDisks unavailable) {
         return stored(
                 row.holders().stream()
-                        .filter(holder -> unavailable.isStable(holder.node()))
+                        .filter(holder -> unavailable.isStable(holder.disk()))
                         .toList());
     }
 

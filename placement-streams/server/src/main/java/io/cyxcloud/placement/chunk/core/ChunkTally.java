@@ -3,9 +3,9 @@ package io.cyxcloud.placement.chunk.core;
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.FailureDomain;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
@@ -37,18 +37,18 @@ public final class ChunkTally {
 
     private final Map<CountKey, ChunkCount> sums = new HashMap<>();
 
-    /** Each node's domain of each kind, as a number. */
-    private final Map<NodeId, int[]> domains = new HashMap<>();
+    /** Each disk's domain of each kind, as a number. */
+    private final Map<DiskId, int[]> domains = new HashMap<>();
 
-    /** Takes the nodes' locations. A shard on any other node does not help to survive a loss. */
-    public ChunkTally(List<NodeInfo> nodes) {
+    /** Takes the disks' locations. A shard on any other disk does not help to survive a loss. */
+    public ChunkTally(List<DiskInfo> disks) {
         Map<String, Integer> numbers = new HashMap<>();
-        for (NodeInfo node : nodes) {
+        for (DiskInfo disk : disks) {
             domains.put(
-                    node.id(),
+                    disk.id(),
                     KINDS.stream()
                             .mapToInt(kind ->
-                                    numbers.computeIfAbsent(kind.nameOf(node), _ -> numbers.size()))
+                                    numbers.computeIfAbsent(kind.nameOf(disk), _ -> numbers.size()))
                             .toArray());
         }
     }
@@ -59,7 +59,7 @@ public final class ChunkTally {
     }
 
     /** Counts a chunk, unless it is not yet placed or is released. */
-    public void add(ChunkRow row, UnavailableNodes unavailable) {
+    public void add(ChunkRow row, UnavailableDisks unavailable) {
         ChunkShape shape = row.shape();
         if (shape == null || row.released()) {
             return;
@@ -92,14 +92,14 @@ public final class ChunkTally {
 
     /** Counts one copy of each shard, because any others are about to be deleted. */
     private List<Integer> domainsSurvived(
-            ChunkRow row, UnavailableNodes unavailable, CountKey health) {
+            ChunkRow row, UnavailableDisks unavailable, CountKey health) {
         BitSet seen = new BitSet();
         List<int[]> places = new ArrayList<>();
         for (ShardHolder holder : row.holders()) {
-            int[] place = domains.get(holder.node());
+            int[] place = domains.get(holder.disk());
             if (place != null
                     && holder.state() == ShardState.STORED
-                    && !unavailable.down().contains(holder.node())
+                    && !unavailable.down().contains(holder.disk())
                     && !seen.get(holder.index())) {
                 seen.set(holder.index());
                 places.add(place);

@@ -10,7 +10,7 @@ import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.ChunkShape;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The events to emit for a change to a chunk, and the resulting row.
  *
  * <p>The row records the last emitted health, so nothing is emitted twice. That value depends only
- * on the rest of the row and on the nodes that are down, so every interleaving of the log produces
+ * on the rest of the row and on the disks that are down, so every interleaving of the log produces
  * the same row. Nothing is emitted before a chunk reaches its write quorum, which may never happen,
  * unless the chunk is committed and overdue. Nothing is emitted after it is released. Missing and
  * draining shards are emitted again once a retired copy has been deleted.
@@ -33,15 +33,15 @@ public record ChunkTransition(ChunkRow row, List<ChunkEvent> events) {
         events = List.copyOf(events);
     }
 
-    /** Computes the transition, assuming that no node is draining. */
+    /** Computes the transition, assuming that no disk is draining. */
     public static ChunkTransition of(
-            ChunkId chunk, ChunkRow before, ChunkRow after, Set<NodeId> down) {
-        return of(chunk, before, after, UnavailableNodes.down(down));
+            ChunkId chunk, ChunkRow before, ChunkRow after, Set<DiskId> down) {
+        return of(chunk, before, after, UnavailableDisks.down(down));
     }
 
     /** Computes the transition from one row to the next. */
     public static ChunkTransition of(
-            ChunkId chunk, ChunkRow before, ChunkRow after, UnavailableNodes unavailable) {
+            ChunkId chunk, ChunkRow before, ChunkRow after, UnavailableDisks unavailable) {
         boolean hasQuorum = ChunkHealthEvaluator.hasQuorum(after);
         if (after.released() || !(hasQuorum || after.overdue()) || after.shape() == null) {
             return new ChunkTransition(after, List.of());
@@ -56,7 +56,7 @@ public record ChunkTransition(ChunkRow row, List<ChunkEvent> events) {
         boolean complete = current.availableCount() == scheme.totalShards();
         boolean shardsInFlight = !complete && current.missing().isEmpty();
         ChunkHealth lastEmitted = after.emittedHealth();
-        // Repair may now choose that node again, and has no other way to find out.
+        // Repair may now choose that disk again, and has no other way to find out.
         boolean isFreed = hasRetired(before) && !hasRetired(after);
         boolean isMissingAgain = isFreed && !current.missing().isEmpty();
         boolean isDrainingAgain = isFreed && !current.draining().isEmpty();

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record GarbageDecider(
         GarbageLimits limits,
-        UnavailableNodes unavailable,
+        UnavailableDisks unavailable,
         long logMs,
         long watermarkMs,
         boolean leasesAreFinal) {

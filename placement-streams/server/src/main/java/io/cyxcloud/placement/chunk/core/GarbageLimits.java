@@ -28,7 +28,7 @@ public record GarbageLimits(
     private static final long MINUTE = 60 * SECOND;
     private static final long HOUR = 60 * MINUTE;
 
-    /** Deletes are resent daily to a node that never returns, and immediately to one that does. */
+    /** Deletes are resent daily to a disk that never returns, and immediately to one that does. */
     private static final long RESEND_MS_MAX = 24 * HOUR;
 
     private static final long RELOCATION_GRACE_MS_MAX = 15 * MINUTE;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>the history window of each removed member that is still in it;
  *   <li>a grace period after the last relocation;
  *   <li>after a relocation that was not early, the history window from when its first member was
- *       removed or left, so that an imported log export finds its objects. An erasure cancels this
+ *       removed or left, so that an imported log export finds its objects. A purge cancels this
  *       wait.
  * </ul>
  */
@@ -53,7 +53,7 @@ public final class PackFold {
                 claimedBytes,
                 Math.min(pack.sinceMs(), event.atMs()),
                 garbageMs(pack, liveBytes, claimedBytes, event.atMs()),
-                pack.erasedMs(),
+                pack.purgedMs(),
                 pack.relocatedMs(),
                 pack.relocatedLateMs(),
                 earliest(pack.staleMs(), event.removedMs()));
@@ -82,7 +82,7 @@ public final class PackFold {
                 pack.claimedBytes(),
                 pack.sinceMs(),
                 garbageMs(pack, liveBytes, pack.claimedBytes(), event.atMs()),
-                Math.max(pack.erasedMs(), cause == PackRelease.ERASED ? event.atMs() : 0),
+                Math.max(pack.purgedMs(), cause == PackRelease.PURGED ? event.atMs() : 0),
                 Math.max(
                         pack.relocatedMs(),
                         isLate || cause == PackRelease.RELOCATED_EARLY ? event.atMs() : 0),
@@ -138,8 +138,8 @@ public final class PackFold {
         if (row == null || pack == null || row.phase() != StreamPhase.KEPT) {
             return 0;
         }
-        if (reason == CompactionReason.PURGE && pack.erasedMs() > 0) {
-            return hasMembers(row) ? pack.erasedMs() : 0;
+        if (reason == CompactionReason.PURGE && pack.purgedMs() > 0) {
+            return hasMembers(row) ? pack.purgedMs() : 0;
         }
         long leaseEndMs = pack.hasUnclaimed() && row.placed() ? row.leaseEndMs() : 0;
         return switch (reason) {
@@ -171,7 +171,7 @@ public final class PackFold {
             }
             untilMs = row.leaseEndMs() + 1;
         }
-        boolean isKeptForExports = pack.erasedMs() == 0 && pack.relocatedLateMs() > 0;
+        boolean isKeptForExports = pack.purgedMs() == 0 && pack.relocatedLateMs() > 0;
         long historyFromMs = Math.max(row.releasedMs(), isKeptForExports ? pack.staleMs() : 0);
         if (historyFromMs > 0) {
             untilMs = Math.max(untilMs, historyFromMs + limits.horizonMs());

@@ -67,7 +67,7 @@ public record ReferenceChecksum(long offset, long atMs, long firstHash, long sum
                             released.version().value());
             case StreamReleased released ->
                     mix(
-                            (hash + (released.erased() ? 3 : 2)) ^ released.copyId(),
+                            (hash + (released.purged() ? 3 : 2)) ^ released.copyId(),
                             released.owner().value());
         };
     }

@@ -26,7 +26,7 @@ public record RemnantRules(long purgeMs, long expiredMs, long leaseEndMs) {
         }
         PackRow pack = row.pack();
         return switch (row.phase()) {
-            case KEPT -> pack != null && (pack.erasedMs() > 0 || pack.hasUnclaimed());
+            case KEPT -> pack != null && (pack.purgedMs() > 0 || pack.hasUnclaimed());
             case RELEASED -> true;
             case GONE -> false;
         };
@@ -59,9 +59,9 @@ public record RemnantRules(long purgeMs, long expiredMs, long leaseEndMs) {
                             && row.historyMs() < Math.max(1, expiredMs);
             return isUncommitted || isExpired ? RemnantKind.RETAINED : null;
         }
-        boolean isErased = pack.erasedMs() > 0 && pack.sinceMs() <= purgeMs;
+        boolean isPurged = pack.purgedMs() > 0 && pack.sinceMs() <= purgeMs;
         boolean isExpired = pack.staleMs() > 0 && pack.staleMs() < expiredMs;
-        if (!isUncommitted && !isErased && !isExpired) {
+        if (!isUncommitted && !isPurged && !isExpired) {
             return null;
         }
         return row.isOwned() || row.releasedMs() >= Math.max(1, expiredMs)

@@ -8,7 +8,7 @@ import io.cyxcloud.events.chunk.StreamEvent.PackReleased;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
 import io.cyxcloud.events.value.CopyLease;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.StreamSlice;
 import io.cyxcloud.events.value.SystemBucket;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * because any later commit of it will be rejected.
  *
  * <p>A copy can reference a stream from any object partition, until its {@link CopyLease} ends.
- * Even an erased stream is therefore kept until every partition has passed that lease or has fenced
+ * Even a purged stream is therefore kept until every partition has passed that lease or has fenced
  * it.
  *
  * <p>The topics are not ordered relative to each other. Once due work has been processed, every
@@ -98,9 +98,9 @@ public final class StreamFold {
             case StreamReleased released -> {
                 if (released.copyId() == 0) {
                     owners = without(owners, released.owner());
-                    // These owners are versions of one key, which are erased together.
+                    // These owners are versions of one key, which are purged together.
                     releasedMs =
-                            released.erased() && owners.isEmpty()
+                            released.purged() && owners.isEmpty()
                                     ? 0
                                     : Math.max(releasedMs, released.atMs());
                 }
@@ -125,7 +125,7 @@ public final class StreamFold {
                         row.phase(),
                         row.nextChunk(),
                         row.dueMs(),
-                        row.nodes(),
+                        row.disks(),
                         row.deleteRoundCount(),
                         row.pack(),
                         row.reencoded(),
@@ -133,12 +133,12 @@ public final class StreamFold {
         // No request can name a system file, so it has no copies.
         boolean isFinal =
                 event instanceof StreamReleased released
-                        && released.erased()
+                        && released.purged()
                         && SystemBucket.owns(event.stream());
         if (isFinal && row.isOwned() && isBeingDeleted(after)) {
             return lateShardFound(after, 0, 0);
         }
-        return withNextDueTime(isFinal ? erased(after) : after, limits);
+        return withNextDueTime(isFinal ? purged(after) : after, limits);
     }
 
     private static @Nullable SharingRow sharing(StreamRow row, StreamEvent.ForStream event) {
@@ -184,9 +184,9 @@ public final class StreamFold {
      * Starts deletion immediately, skipping the history window, unless the stream still has an
      * owner.
      */
-    private static StreamRow erased(StreamRow row) {
+    private static StreamRow purged(StreamRow row) {
         return row.phase() == StreamPhase.KEPT && !row.isOwned()
-                ? withDeletionState(row, StreamPhase.RELEASED, 0, 0, row.nodes(), 0)
+                ? withDeletionState(row, StreamPhase.RELEASED, 0, 0, row.disks(), 0)
                 : row;
     }
 
@@ -195,12 +195,12 @@ public final class StreamFold {
      * affected.
      */
     static StreamRow abandoned(StreamRow row) {
-        return row.sources().isEmpty() ? erased(row) : row;
+        return row.sources().isEmpty() ? purged(row) : row;
     }
 
     /**
      * Ends the waits of a stream without owners early. Once every object partition has fenced the
-     * copies in flight, only the history window remains. Deletion starts at once if erasures or
+     * copies in flight, only the history window remains. Deletion starts at once if purges or
      * trims have ended that too. For packs, see {@link PackFold#settled}.
      *
      * @param trims the latest trim of each object partition, by partition
@@ -215,7 +215,7 @@ public final class StreamFold {
                 || row.sources().stream()
                         .map(source -> trims.get(source.partition()))
                         .allMatch(trim -> trim != null && historyMs <= trim.beforeMs())) {
-            return erased(row);
+            return purged(row);
         }
         return retainedUntilMs(row, limits) > historyMs + limits.horizonMs()
                 ? withNextDueTime(row.withSharing(row.sharing().fenced()), limits)
@@ -261,7 +261,7 @@ public final class StreamFold {
                         row.phase(),
                         row.nextChunk(),
                         row.dueMs(),
-                        row.nodes(),
+                        row.disks(),
                         row.deleteRoundCount(),
                         row.pack(),
                         row.reencoded(),
@@ -271,7 +271,7 @@ public final class StreamFold {
 
     /**
      * Returns the row for a stream whose placement has not been folded. Its lease cannot count from
-     * the reported time, because a node's clock may be years behind, nor from a watermark that may
+     * the reported time, because a disk's clock may be years behind, nor from a watermark that may
      * be lagging. It starts at the first current watermark after that time; see {@link
      * #leaseStarted}. A placement later supplies the real lease.
      *
@@ -312,7 +312,7 @@ public final class StreamFold {
                         StreamPhase.KEPT,
                         0,
                         0,
-                        row.nodes(),
+                        row.disks(),
                         0,
                         null,
                         row.reencoded(),
@@ -370,23 +370,23 @@ public final class StreamFold {
     /** Resumes deletion because a shard of a released or deleted stream has appeared. */
     static StreamRow lateShardFound(StreamRow row, int chunk, long nowMs) {
         int next = row.phase() == StreamPhase.RELEASED ? Math.min(row.nextChunk(), chunk) : chunk;
-        return withDeletionState(row, StreamPhase.RELEASED, next, nowMs, row.nodes(), 0);
+        return withDeletionState(row, StreamPhase.RELEASED, next, nowMs, row.disks(), 0);
     }
 
-    /** Records that these nodes appear in the rows of the stream's chunks. */
-    static StreamRow heldBy(StreamRow row, Collection<NodeId> nodes) {
-        if (row.nodes().containsAll(nodes)) {
+    /** Records that these disks appear in the rows of the stream's chunks. */
+    static StreamRow heldBy(StreamRow row, Collection<DiskId> disks) {
+        if (row.disks().containsAll(disks)) {
             return row;
         }
-        return row.withNodes(
-                Stream.concat(row.nodes().stream(), nodes.stream()).distinct().sorted().toList());
+        return row.withDisks(
+                Stream.concat(row.disks().stream(), disks.stream()).distinct().sorted().toList());
     }
 
     /**
-     * Resends pending deletes immediately, because a node that holds shards of the stream has
+     * Resends pending deletes immediately, because a disk that holds shards of the stream has
      * returned.
      */
-    public static StreamRow nodeReturned(StreamRow row, long nowMs) {
+    public static StreamRow diskReturned(StreamRow row, long nowMs) {
         return row.phase() == StreamPhase.RELEASED && isBeingDeleted(row)
                 ? lateShardFound(row, 0, nowMs)
                 : row;
@@ -400,14 +400,14 @@ public final class StreamFold {
         long soonMs = nowMs + limits.resendAfterMs();
         return row.phase() == StreamPhase.RELEASED && isBeingDeleted(row) && row.dueMs() > soonMs
                 ? withDeletionState(
-                        row, StreamPhase.RELEASED, row.nextChunk(), soonMs, row.nodes(), 1)
+                        row, StreamPhase.RELEASED, row.nextChunk(), soonMs, row.disks(), 1)
                 : row;
     }
 
     /** Records one step of the deletion scan, which continues at {@code nextChunk}. */
     static StreamRow deletionAdvanced(StreamRow row, int nextChunk, long nowMs) {
         return withDeletionState(
-                row, StreamPhase.RELEASED, nextChunk, nowMs, row.nodes(), row.deleteRoundCount());
+                row, StreamPhase.RELEASED, nextChunk, nowMs, row.disks(), row.deleteRoundCount());
     }
 
     /**
@@ -422,7 +422,7 @@ public final class StreamFold {
                         StreamPhase.RELEASED,
                         0,
                         nowMs + limits.resendAfterMs(row.deleteRoundCount()),
-                        row.nodes(),
+                        row.disks(),
                         row.deleteRoundCount() + 1)
                 : withDeletionState(
                         row,
@@ -438,9 +438,9 @@ public final class StreamFold {
             StreamPhase phase,
             int nextChunk,
             long dueMs,
-            List<NodeId> nodes,
+            List<DiskId> disks,
             int deleteAttempts) {
-        return row.withProgress(0, phase, nextChunk, Math.max(1, dueMs), nodes, deleteAttempts);
+        return row.withProgress(0, phase, nextChunk, Math.max(1, dueMs), disks, deleteAttempts);
     }
 
     /** Returns the time at which a stream without owners may be deleted, or 0 for never. */

@@ -1,30 +1,30 @@
 package io.cyxcloud.placement.membership.core;
 
-import io.cyxcloud.events.node.MembershipCommand.AdminCommand;
-import io.cyxcloud.events.node.MembershipCommand.CancelDrain;
-import io.cyxcloud.events.node.MembershipCommand.DrainNode;
-import io.cyxcloud.events.node.MembershipCommand.EndMaintenance;
-import io.cyxcloud.events.node.MembershipCommand.ForCluster;
-import io.cyxcloud.events.node.MembershipCommand.PauseRebalance;
-import io.cyxcloud.events.node.MembershipCommand.RemoveNode;
-import io.cyxcloud.events.node.MembershipCommand.ReplaceNode;
-import io.cyxcloud.events.node.MembershipCommand.ResumeRebalance;
-import io.cyxcloud.events.node.MembershipCommand.RetireNode;
-import io.cyxcloud.events.node.MembershipCommand.StartMaintenance;
-import io.cyxcloud.events.node.NodeEvent;
-import io.cyxcloud.events.node.NodeEvent.DrainCancelled;
-import io.cyxcloud.events.node.NodeEvent.MaintenanceEnded;
-import io.cyxcloud.events.node.NodeEvent.MaintenanceStarted;
-import io.cyxcloud.events.node.NodeEvent.NodeDraining;
-import io.cyxcloud.events.node.NodeEvent.NodeFailed;
-import io.cyxcloud.events.node.NodeEvent.NodeRemoved;
-import io.cyxcloud.events.node.NodeEvent.RebalancePaused;
-import io.cyxcloud.events.node.NodeEvent.RebalanceResumed;
+import io.cyxcloud.events.disk.DiskEvent;
+import io.cyxcloud.events.disk.DiskEvent.DiskDraining;
+import io.cyxcloud.events.disk.DiskEvent.DiskFailed;
+import io.cyxcloud.events.disk.DiskEvent.DiskRemoved;
+import io.cyxcloud.events.disk.DiskEvent.DrainCancelled;
+import io.cyxcloud.events.disk.DiskEvent.MaintenanceEnded;
+import io.cyxcloud.events.disk.DiskEvent.MaintenanceStarted;
+import io.cyxcloud.events.disk.DiskEvent.RebalancePaused;
+import io.cyxcloud.events.disk.DiskEvent.RebalanceResumed;
+import io.cyxcloud.events.disk.MembershipCommand.AdminCommand;
+import io.cyxcloud.events.disk.MembershipCommand.CancelDrain;
+import io.cyxcloud.events.disk.MembershipCommand.DrainDisk;
+import io.cyxcloud.events.disk.MembershipCommand.EndMaintenance;
+import io.cyxcloud.events.disk.MembershipCommand.ForCluster;
+import io.cyxcloud.events.disk.MembershipCommand.PauseRebalance;
+import io.cyxcloud.events.disk.MembershipCommand.RemoveDisk;
+import io.cyxcloud.events.disk.MembershipCommand.ReplaceDisk;
+import io.cyxcloud.events.disk.MembershipCommand.ResumeRebalance;
+import io.cyxcloud.events.disk.MembershipCommand.RetireDisk;
+import io.cyxcloud.events.disk.MembershipCommand.StartMaintenance;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,50 +37,50 @@ import org.jspecify.annotations.Nullable;
  * accepted without an event.
  */
 final class AdminCommandDecider {
-    private final NodeRemovalCheck capacityCheck;
+    private final DiskRemovalCheck capacityCheck;
 
-    AdminCommandDecider(NodeRemovalCheck capacityCheck) {
+    AdminCommandDecider(DiskRemovalCheck capacityCheck) {
         this.capacityCheck = capacityCheck;
     }
 
-    Decision<NodeEvent, String> decide(
-            ClusterMap map, AdminCommand command, NodeLiveness liveness, long nowMs) {
+    Decision<DiskEvent, String> decide(
+            ClusterMap map, AdminCommand command, DiskLiveness liveness, long nowMs) {
         if (command instanceof ForCluster ofCluster) {
             return rebalance(map, ofCluster, nowMs);
         }
-        Optional<NodeInfo> found =
-                map.node(command.node())
-                        .filter(node -> !node.hasAdminState(AdminStateKind.REMOVED));
-        if (found.isEmpty() && command instanceof RetireNode) {
+        Optional<DiskInfo> found =
+                map.disk(command.disk())
+                        .filter(disk -> !disk.hasAdminState(AdminStateKind.REMOVED));
+        if (found.isEmpty() && command instanceof RetireDisk) {
             return accepted();
         }
         if (found.isEmpty()) {
             return rejected(
                     "there is no disk %s; run 'cyxcloud machine --disks' to see the members"
-                            .formatted(command.node()));
+                            .formatted(command.disk()));
         }
-        NodeInfo node = found.get();
+        DiskInfo disk = found.get();
         return switch (command) {
-            case DrainNode drain -> drain(map, node, drain, liveness, nowMs);
-            case ReplaceNode replace -> replace(map, node, replace, liveness, nowMs);
-            case CancelDrain _ -> cancel(node, liveness, nowMs);
-            case StartMaintenance maintain -> maintain(map, node, maintain, nowMs);
+            case DrainDisk drain -> drain(map, disk, drain, liveness, nowMs);
+            case ReplaceDisk replace -> replace(map, disk, replace, liveness, nowMs);
+            case CancelDrain _ -> cancel(disk, liveness, nowMs);
+            case StartMaintenance maintain -> maintain(map, disk, maintain, nowMs);
             case EndMaintenance _ ->
-                    node.hasAdminState(AdminStateKind.MAINTENANCE)
-                            ? accepted(new MaintenanceEnded(node.id(), nowMs))
-                            : rejected(node.id() + " is not in maintenance");
-            // The next heartbeat of a drained node that still runs would make it a member again.
-            case RetireNode _
-                    when node.hasAdminState(AdminStateKind.OFFLINE)
-                            && !liveness.isSilent(node.id()) ->
-                    rejected(node.id() + " is still running and would rejoin: stop it first");
-            case RetireNode retire -> retire(map, node, retire.successor(), nowMs);
-            case RemoveNode _ -> remove(node, liveness, nowMs);
+                    disk.hasAdminState(AdminStateKind.MAINTENANCE)
+                            ? accepted(new MaintenanceEnded(disk.id(), nowMs))
+                            : rejected(disk.id() + " is not in maintenance");
+            // The next heartbeat of a drained disk that still runs would make it a member again.
+            case RetireDisk _
+                    when disk.hasAdminState(AdminStateKind.OFFLINE)
+                            && !liveness.isSilent(disk.id()) ->
+                    rejected(disk.id() + " is still running and would rejoin: stop it first");
+            case RetireDisk retire -> retire(map, disk, retire.successor(), nowMs);
+            case RemoveDisk _ -> remove(disk, liveness, nowMs);
             case ForCluster ofCluster -> rebalance(map, ofCluster, nowMs);
         };
     }
 
-    private static Decision<NodeEvent, String> rebalance(
+    private static Decision<DiskEvent, String> rebalance(
             ClusterMap map, ForCluster command, long nowMs) {
         return switch (command) {
             case PauseRebalance _ ->
@@ -90,38 +90,38 @@ final class AdminCommandDecider {
         };
     }
 
-    private Decision<NodeEvent, String> drain(
-            ClusterMap map, NodeInfo node, DrainNode command, NodeLiveness liveness, long nowMs) {
-        if (node.isDraining() || node.hasAdminState(AdminStateKind.OFFLINE)) {
+    private Decision<DiskEvent, String> drain(
+            ClusterMap map, DiskInfo disk, DrainDisk command, DiskLiveness liveness, long nowMs) {
+        if (disk.isDraining() || disk.hasAdminState(AdminStateKind.OFFLINE)) {
             return accepted();
         }
-        if (node.hasAdminState(AdminStateKind.MAINTENANCE)) {
+        if (disk.hasAdminState(AdminStateKind.MAINTENANCE)) {
             return rejected(
                     "%s is in maintenance: end that first ('cyxcloud machine maintenance %s --end')"
-                            .formatted(node.id(), node.id()));
+                            .formatted(disk.id(), disk.id()));
         }
-        if (!node.health().isResponsive()) {
+        if (!disk.health().isResponsive()) {
             return rejected(
                     "%s is not responding, so its shards cannot be copied: start it, or remove"
-                                    .formatted(node.id())
+                                    .formatted(disk.id())
                             + " it once it has failed ('cyxcloud machine remove %s')"
-                                    .formatted(node.id()));
+                                    .formatted(disk.id()));
         }
-        String rejection = capacityCheck.checkDrain(map, node, command.unusedClasses(), liveness);
+        String rejection = capacityCheck.checkDrain(map, disk, command.unusedClasses(), liveness);
         return rejection.isEmpty()
-                ? accepted(new NodeDraining(node.id(), nowMs))
+                ? accepted(new DiskDraining(disk.id(), nowMs))
                 : rejected(rejection);
     }
 
-    private Decision<NodeEvent, String> replace(
-            ClusterMap map, NodeInfo node, ReplaceNode command, NodeLiveness liveness, long nowMs) {
-        NodeInfo successor = map.node(command.successor()).orElse(null);
-        if (successor == null || command.successor().equals(node.id())) {
+    private Decision<DiskEvent, String> replace(
+            ClusterMap map, DiskInfo disk, ReplaceDisk command, DiskLiveness liveness, long nowMs) {
+        DiskInfo successor = map.disk(command.successor()).orElse(null);
+        if (successor == null || command.successor().equals(disk.id())) {
             return rejected(
                     "there is no disk %s to replace %s: start it first"
-                            .formatted(command.successor(), node.id()));
+                            .formatted(command.successor(), disk.id()));
         }
-        if (command.successor().equals(node.successor())) {
+        if (command.successor().equals(disk.successor())) {
             return accepted();
         }
         if (!successor.health().acceptsShards()) {
@@ -129,100 +129,100 @@ final class AdminCommandDecider {
                     "%s does not accept shards; run 'cyxcloud machine %s' for the reason"
                             .formatted(successor.id(), successor.id()));
         }
-        return switch (node.health()) {
-            // The shards of a failed node must be rebuilt anyway.
-            case FAILED -> accepted(new NodeDraining(node.id(), nowMs, successor.id()));
+        return switch (disk.health()) {
+            // The shards of a failed disk must be rebuilt anyway.
+            case FAILED -> accepted(new DiskDraining(disk.id(), nowMs, successor.id()));
             case SUSPECTED ->
                     rejected(
                             "%s is not responding; retry in a few seconds, when it has returned or failed"
-                                    .formatted(node.id()));
+                                    .formatted(disk.id()));
             case MAINTENANCE ->
                     rejected(
                             "%s is in maintenance: end that first ('cyxcloud machine maintenance %s"
-                                            .formatted(node.id(), node.id())
+                                            .formatted(disk.id(), disk.id())
                                     + " --end')");
             case OFFLINE ->
                     rejected(
                             "%s is offline and holds no needed shards; run 'cyxcloud machine remove %s'"
-                                    .formatted(node.id(), node.id()));
+                                    .formatted(disk.id(), disk.id()));
             case HEALTHY, DEGRADED, DRAINING -> {
                 String rejection =
                         capacityCheck.checkReplace(
-                                map, node, successor, command.unusedClasses(), liveness);
+                                map, disk, successor, command.unusedClasses(), liveness);
                 yield rejection.isEmpty()
-                        ? accepted(new NodeDraining(node.id(), nowMs, successor.id()))
+                        ? accepted(new DiskDraining(disk.id(), nowMs, successor.id()))
                         : rejected(rejection);
             }
         };
     }
 
-    private static Decision<NodeEvent, String> cancel(
-            NodeInfo node, NodeLiveness liveness, long nowMs) {
-        if (node.isDraining()) {
-            return accepted(new DrainCancelled(node.id(), nowMs));
+    private static Decision<DiskEvent, String> cancel(
+            DiskInfo disk, DiskLiveness liveness, long nowMs) {
+        if (disk.isDraining()) {
+            return accepted(new DrainCancelled(disk.id(), nowMs));
         }
-        if (!node.hasAdminState(AdminStateKind.OFFLINE)) {
-            return rejected(node.id() + " is not draining");
+        if (!disk.hasAdminState(AdminStateKind.OFFLINE)) {
+            return rejected(disk.id() + " is not draining");
         }
-        return liveness.isLive(node.id())
-                ? accepted(new DrainCancelled(node.id(), nowMs))
-                : rejected(node.id() + " is offline and not responding: start it first");
+        return liveness.isLive(disk.id())
+                ? accepted(new DrainCancelled(disk.id(), nowMs))
+                : rejected(disk.id() + " is offline and not responding: start it first");
     }
 
-    private Decision<NodeEvent, String> maintain(
-            ClusterMap map, NodeInfo node, StartMaintenance command, long nowMs) {
-        if (node.isDraining() || node.hasAdminState(AdminStateKind.OFFLINE)) {
+    private Decision<DiskEvent, String> maintain(
+            ClusterMap map, DiskInfo disk, StartMaintenance command, long nowMs) {
+        if (disk.isDraining() || disk.hasAdminState(AdminStateKind.OFFLINE)) {
             return rejected(
                     "%s is draining or offline; run 'cyxcloud machine drain --cancel %s' first"
-                            .formatted(node.id(), node.id()));
+                            .formatted(disk.id(), disk.id()));
         }
-        if (node.health() == NodeHealth.FAILED) {
+        if (disk.health() == DiskHealth.FAILED) {
             return rejected(
-                    node.id() + " has failed and its shards count as unavailable: start it first");
+                    disk.id() + " has failed and its shards count as unavailable: start it first");
         }
-        String rejection = capacityCheck.checkMaintenance(map, node);
+        String rejection = capacityCheck.checkMaintenance(map, disk);
         return rejection.isEmpty()
-                ? accepted(new MaintenanceStarted(node.id(), nowMs + command.durationMs(), nowMs))
+                ? accepted(new MaintenanceStarted(disk.id(), nowMs + command.durationMs(), nowMs))
                 : rejected(rejection);
     }
 
-    private static Decision<NodeEvent, String> remove(
-            NodeInfo node, NodeLiveness liveness, long nowMs) {
-        if (node.health() == NodeHealth.FAILED) {
-            return accepted(new NodeRemoved(node.id(), nowMs));
+    private static Decision<DiskEvent, String> remove(
+            DiskInfo disk, DiskLiveness liveness, long nowMs) {
+        if (disk.health() == DiskHealth.FAILED) {
+            return accepted(new DiskRemoved(disk.id(), nowMs));
         }
-        if (!node.hasAdminState(AdminStateKind.OFFLINE)) {
+        if (!disk.hasAdminState(AdminStateKind.OFFLINE)) {
             return rejected(
                     "%s is a member; run 'cyxcloud machine drain %s' first, or stop its process if its data is lost"
-                            .formatted(node.id(), node.id()));
+                            .formatted(disk.id(), disk.id()));
         }
-        return liveness.isSilent(node.id())
-                ? accepted(new NodeRemoved(node.id(), nowMs))
-                : rejected(node.id() + " is still running and would rejoin: stop it first");
+        return liveness.isSilent(disk.id())
+                ? accepted(new DiskRemoved(disk.id(), nowMs))
+                : rejected(disk.id() + " is still running and would rejoin: stop it first");
     }
 
-    /** A node that waits for its successor still counts, so STANDARD's scheme does not change. */
-    private static Decision<NodeEvent, String> retire(
-            ClusterMap map, NodeInfo node, @Nullable NodeId successor, long nowMs) {
-        List<NodeEvent> events = new ArrayList<>();
-        if (node.health().shardsAvailable()) {
-            events.add(new NodeFailed(node.id(), "its data was declared lost", nowMs));
+    /** A disk that waits for its successor still counts, so STANDARD's scheme does not change. */
+    private static Decision<DiskEvent, String> retire(
+            ClusterMap map, DiskInfo disk, @Nullable DiskId successor, long nowMs) {
+        List<DiskEvent> events = new ArrayList<>();
+        if (disk.health().shardsAvailable()) {
+            events.add(new DiskFailed(disk.id(), "its data was declared lost", nowMs));
         }
         if (successor == null
-                || map.node(successor).isPresent()
-                || node.health() == NodeHealth.OFFLINE) {
-            events.add(new NodeRemoved(node.id(), nowMs));
-        } else if (!successor.equals(node.successor())) {
-            events.add(new NodeDraining(node.id(), nowMs, successor));
+                || map.disk(successor).isPresent()
+                || disk.health() == DiskHealth.OFFLINE) {
+            events.add(new DiskRemoved(disk.id(), nowMs));
+        } else if (!successor.equals(disk.successor())) {
+            events.add(new DiskDraining(disk.id(), nowMs, successor));
         }
         return new Decision<>(events, "");
     }
 
-    private static Decision<NodeEvent, String> accepted(NodeEvent... events) {
+    private static Decision<DiskEvent, String> accepted(DiskEvent... events) {
         return new Decision<>(List.of(events), "");
     }
 
-    private static Decision<NodeEvent, String> rejected(String reason) {
+    private static Decision<DiskEvent, String> rejected(String reason) {
         return Decision.reply(reason);
     }
 }

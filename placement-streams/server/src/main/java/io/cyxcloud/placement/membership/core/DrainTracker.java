@@ -1,19 +1,19 @@
 package io.cyxcloud.placement.membership.core;
 
-import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
+import io.cyxcloud.events.disk.MembershipCommand.ReportDrainProgress;
 import io.cyxcloud.events.value.AdminState;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the shard counts that chunk partitions report for draining nodes, and determines when a
+ * Tracks the shard counts that chunk partitions report for draining disks, and determines when a
  * drain is complete. Owned by the membership task's thread. The state is lost on restart, which is
  * safe because the partitions recount continuously.
  *
- * <p>Writers follow the cluster map with a delay and may still send shards to a node shortly after
+ * <p>Writers follow the cluster map with a delay and may still send shards to a disk shortly after
  * its drain began, so counts from that period are ignored. Each partition must also find no shards
  * in two consecutive scans, the second of which began after the first ended.
  */
@@ -22,7 +22,7 @@ final class DrainTracker {
 
     private final int partitionCount;
     private final long drainMsMin;
-    private final Map<NodeId, Map<Integer, Integer>> emptyScans = new HashMap<>();
+    private final Map<DiskId, Map<Integer, Integer>> emptyScans = new HashMap<>();
     private long fromEpoch;
 
     /**
@@ -37,20 +37,20 @@ final class DrainTracker {
     }
 
     /**
-     * Records one partition's count. {@code node} is the node's entry in the current cluster map.
+     * Records one partition's count. {@code disk} is the node's entry in the current cluster map.
      */
-    void record(ReportDrainProgress report, NodeInfo node, long nowMs) {
-        AdminState adminState = node.adminState();
+    void record(ReportDrainProgress report, DiskInfo disk, long nowMs) {
+        AdminState adminState = disk.adminState();
         // Use the time of counting, so that an early count that is consumed late is still ignored.
         long countedMs = Math.min(nowMs, report.atMs());
-        if (!node.isDraining()
+        if (!disk.isDraining()
                 || adminState == null
                 || report.epoch() < Math.max(adminState.epoch(), fromEpoch)
                 || countedMs < adminState.atMs() + drainMsMin) {
             return;
         }
         Map<Integer, Integer> counts =
-                emptyScans.computeIfAbsent(report.node(), _ -> new HashMap<>());
+                emptyScans.computeIfAbsent(report.disk(), _ -> new HashMap<>());
         if (report.shardCount() == 0) {
             counts.merge(report.partition(), 1, Integer::sum);
         } else {
@@ -59,11 +59,11 @@ final class DrainTracker {
     }
 
     /**
-     * Returns whether the node is draining and no partition needs a shard that exists only on it.
+     * Returns whether the disk is draining and no partition needs a shard that exists only on it.
      */
-    boolean isDrained(NodeInfo node) {
-        Map<Integer, Integer> counts = emptyScans.get(node.id());
-        return node.isDraining() && counts != null && isDrained(counts);
+    boolean isDrained(DiskInfo disk) {
+        Map<Integer, Integer> counts = emptyScans.get(disk.id());
+        return disk.isDraining() && counts != null && isDrained(counts);
     }
 
     /**

@@ -1,11 +1,11 @@
 package io.cyxcloud.placement.membership.core;
 
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Measures a node's silence in the time during which other nodes were heard. It outlives the
+ * Measures a disk's silence in the time during which other disks were heard. It outlives the
  * membership task, which an overloaded instance recreates after each timed-out transaction.
  * Thread-safe.
  */
@@ -13,10 +13,10 @@ public final class ListeningClock {
     /** The most time that one gap between heartbeats adds. */
     private static final long STEP_MS_MAX = 5_000;
 
-    /** Two gaps alone count against no node. */
+    /** Two gaps alone count against no disk. */
     private static final long GRACE_MS = 2 * STEP_MS_MAX;
 
-    private final Map<NodeId, Long> heardAtMs = new HashMap<>();
+    private final Map<DiskId, Long> heardAtMs = new HashMap<>();
     private long listeningMs;
     private long epoch;
 
@@ -33,13 +33,13 @@ public final class ListeningClock {
         epoch = mapEpoch;
     }
 
-    synchronized void onHeartbeat(NodeId node, long gapMs) {
+    synchronized void onHeartbeat(DiskId disk, long gapMs) {
         listeningMs += Math.clamp(gapMs, 0, STEP_MS_MAX);
-        heardAtMs.put(node, listeningMs);
+        heardAtMs.put(disk, listeningMs);
     }
 
     /** Returns a negative time during the grace period. */
-    synchronized long silentMs(NodeId node) {
-        return listeningMs - heardAtMs.getOrDefault(node, 0L) - GRACE_MS;
+    synchronized long silentMs(DiskId disk) {
+        return listeningMs - heardAtMs.getOrDefault(disk, 0L) - GRACE_MS;
     }
 }

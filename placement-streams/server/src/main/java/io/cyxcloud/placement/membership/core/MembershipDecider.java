@@ -1,26 +1,26 @@
 package io.cyxcloud.placement.membership.core;
 
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.MembershipCommand.AdminCommand;
-import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
-import io.cyxcloud.events.node.MembershipCommand.ReportUnreachable;
-import io.cyxcloud.events.node.NodeEvent;
-import io.cyxcloud.events.node.NodeEvent.MaintenanceEnded;
-import io.cyxcloud.events.node.NodeEvent.NodeDegraded;
-import io.cyxcloud.events.node.NodeEvent.NodeDraining;
-import io.cyxcloud.events.node.NodeEvent.NodeFailed;
-import io.cyxcloud.events.node.NodeEvent.NodeJoined;
-import io.cyxcloud.events.node.NodeEvent.NodeOffline;
-import io.cyxcloud.events.node.NodeEvent.NodeRemoved;
-import io.cyxcloud.events.node.NodeEvent.NodeReturned;
-import io.cyxcloud.events.node.NodeEvent.NodeSuspected;
+import io.cyxcloud.events.disk.DiskEvent;
+import io.cyxcloud.events.disk.DiskEvent.DiskDegraded;
+import io.cyxcloud.events.disk.DiskEvent.DiskDraining;
+import io.cyxcloud.events.disk.DiskEvent.DiskFailed;
+import io.cyxcloud.events.disk.DiskEvent.DiskJoined;
+import io.cyxcloud.events.disk.DiskEvent.DiskOffline;
+import io.cyxcloud.events.disk.DiskEvent.DiskRemoved;
+import io.cyxcloud.events.disk.DiskEvent.DiskReturned;
+import io.cyxcloud.events.disk.DiskEvent.DiskSuspected;
+import io.cyxcloud.events.disk.DiskEvent.MaintenanceEnded;
+import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.disk.MembershipCommand.AdminCommand;
+import io.cyxcloud.events.disk.MembershipCommand.ReportDrainProgress;
+import io.cyxcloud.events.disk.MembershipCommand.ReportUnreachable;
 import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.FailureDomain;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.placement.runtime.core.Decision;
 import io.cyxcloud.placement.selection.core.StandardClass;
 import java.util.ArrayList;
@@ -31,34 +31,34 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides cluster membership and node health from heartbeats, timeouts, unreachability reports and
+ * Decides cluster membership and disk health from heartbeats, timeouts, unreachability reports and
  * admin commands. Owned by the membership task's thread. The caller supplies the time.
  *
  * <p>The cluster map is a fold of the returned events. Heartbeat times are not part of the map.
- * They are lost with the process, and every node then gets a full timeout.
+ * They are lost with the process, and every disk then gets a full timeout.
  *
- * <p>A node's silence is measured from its last heartbeat. If <em>all</em> nodes were silent or
- * this process was paused, the problem is probably local, so the timeouts of all nodes restart. If
- * more than a third of the nodes fall silent together, they are suspected but not failed, which
- * avoids a repair storm. When such a group starts to return, its remaining nodes get a grace
+ * <p>A disk's silence is measured from its last heartbeat. If <em>all</em> disks were silent or
+ * this process was paused, the problem is probably local, so the timeouts of all disks restart. If
+ * more than a third of the disks fall silent together, they are suspected but not failed, which
+ * avoids a repair storm. When such a group starts to return, its remaining disks get a grace
  * period.
  *
  * <p>On an overloaded host the timeouts would restart for ever. Silence is therefore also measured
  * by a {@link ListeningClock}.
  *
- * <p>A silent node in maintenance stays suspected and fails only when its maintenance window ends.
- * A replaced node is removed once it is offline and silent.
+ * <p>A silent disk in maintenance stays suspected and fails only when its maintenance window ends.
+ * A replaced disk is removed once it is offline and silent.
  */
 public final class MembershipDecider {
 
     private final MembershipLimits limits;
     private final AdminCommandDecider adminCommands;
     private final DrainTracker drains;
-    private final SlowNodeDetector slow = new SlowNodeDetector();
-    private final UnreachableNodeDetector unreachable = new UnreachableNodeDetector();
-    private final Map<NodeId, Long> lastHeartbeatMs = new HashMap<>();
-    private final Map<NodeId, Heartbeat> latestHeartbeats = new HashMap<>();
-    private final Map<NodeId, Long> failureDeferredMs = new HashMap<>();
+    private final SlowDiskDetector slow = new SlowDiskDetector();
+    private final UnreachableDiskDetector unreachable = new UnreachableDiskDetector();
+    private final Map<DiskId, Long> lastHeartbeatMs = new HashMap<>();
+    private final Map<DiskId, Heartbeat> latestHeartbeats = new HashMap<>();
+    private final Map<DiskId, Long> failureDeferredMs = new HashMap<>();
     private final ListeningClock listening;
     private ClusterMap map;
     private long silenceFloorMs = Long.MIN_VALUE;
@@ -70,7 +70,7 @@ public final class MembershipDecider {
      * Resumes from an existing cluster map.
      *
      * @param chunkPartitionCount the number of chunk partitions that report shard counts for
-     *     draining nodes
+     *     draining disks
      */
     public MembershipDecider(ClusterMap map, MembershipLimits limits, int chunkPartitionCount) {
         this(map, limits, chunkPartitionCount, new ListeningClock());
@@ -86,7 +86,7 @@ public final class MembershipDecider {
         this.listening = listening;
         this.map = map;
         this.limits = limits;
-        this.adminCommands = new AdminCommandDecider(new NodeRemovalCheck(limits.classes()));
+        this.adminCommands = new AdminCommandDecider(new DiskRemovalCheck(limits.classes()));
         this.drains = new DrainTracker(chunkPartitionCount, limits.drainMsMin());
     }
 
@@ -99,27 +99,27 @@ public final class MembershipDecider {
      *
      * @return the resulting events, already folded into {@link #map}
      */
-    public List<NodeEvent> onHeartbeat(Heartbeat heartbeat, long nowMs) {
-        Heartbeat before = latestHeartbeats.get(heartbeat.node());
+    public List<DiskEvent> onHeartbeat(Heartbeat heartbeat, long nowMs) {
+        Heartbeat before = latestHeartbeats.get(heartbeat.disk());
         if (before != null
                 && heartbeat.startedMs() < before.startedMs()
-                && nowMs - lastHeartbeatMs.getOrDefault(heartbeat.node(), nowMs)
+                && nowMs - lastHeartbeatMs.getOrDefault(heartbeat.disk(), nowMs)
                         < limits.suspectedAfterMs()) {
-            return List.of(); // A newer process with this node id is alive, or was very recently.
+            return List.of(); // A newer process with this disk id is alive, or was very recently.
         }
         if (before != null && heartbeat.startedMs() > before.startedMs()) {
-            unreachable.remove(heartbeat.node()); // The reports concern the previous process.
+            unreachable.remove(heartbeat.disk()); // The reports concern the previous process.
         }
         if (lastAnyHeartbeatMs == Long.MIN_VALUE
                 || nowMs - lastAnyHeartbeatMs >= limits.quietMs()) {
             silenceFloorMs = nowMs;
         }
         listening.onHeartbeat(
-                heartbeat.node(),
+                heartbeat.disk(),
                 lastAnyHeartbeatMs == Long.MIN_VALUE ? 0 : nowMs - lastAnyHeartbeatMs);
         lastAnyHeartbeatMs = nowMs;
-        lastHeartbeatMs.put(heartbeat.node(), nowMs);
-        latestHeartbeats.put(heartbeat.node(), heartbeat);
+        lastHeartbeatMs.put(heartbeat.disk(), nowMs);
+        latestHeartbeats.put(heartbeat.disk(), heartbeat);
         slow.onHeartbeat(heartbeat, nowMs);
         return fold(eventsOf(heartbeat, nowMs));
     }
@@ -130,66 +130,66 @@ public final class MembershipDecider {
      * @return the resulting events, already folded into {@link #map}, and the rejection reason,
      *     which is empty if the command was accepted
      */
-    public Decision<NodeEvent, String> onAdminCommand(AdminCommand order, long nowMs) {
-        Decision<NodeEvent, String> decision =
+    public Decision<DiskEvent, String> onAdminCommand(AdminCommand order, long nowMs) {
+        Decision<DiskEvent, String> decision =
                 adminCommands.decide(map, order, liveness(nowMs), nowMs);
         return new Decision<>(fold(decision.events()), decision.reply());
     }
 
-    /** Records a chunk partition's shard count for a draining node. */
+    /** Records a chunk partition's shard count for a draining disk. */
     public void onReport(ReportDrainProgress report, long nowMs) {
-        map.node(report.node()).ifPresent(node -> drains.record(report, node, nowMs));
+        map.disk(report.disk()).ifPresent(disk -> drains.record(report, disk, nowMs));
     }
 
     /**
-     * Records a report that a node is unreachable. It takes effect with the node's next heartbeat.
+     * Records a report that a disk is unreachable. It takes effect with the disk's next heartbeat.
      */
     public void onReport(ReportUnreachable report, long nowMs) {
-        if (map.node(report.node()).isPresent()) {
+        if (map.disk(report.disk()).isPresent()) {
             unreachable.onReport(report, nowMs);
         }
     }
 
     /** Evaluates timeouts. Returns the resulting events, already folded into {@link #map}. */
-    public List<NodeEvent> tick(long nowMs) {
+    public List<DiskEvent> tick(long nowMs) {
         if (tickMs == Long.MIN_VALUE || nowMs - tickMs > limits.pauseMs()) {
             silenceFloorMs = nowMs;
         }
         tickMs = nowMs;
         deferredFailures = 0;
         if (nowMs - Math.max(lastAnyHeartbeatMs, silenceFloorMs) >= limits.quietMs()
-                && map.nodes().size() >= limits.massNodesMin()) {
+                && map.disks().size() >= limits.massDisksMin()) {
             // No heartbeats arrive at all, so this process is assumed to be isolated.
             return List.of();
         }
-        List<NodeEvent> events = new ArrayList<>();
-        for (NodeInfo node : map.nodes()) {
-            decide(node, nowMs).ifPresent(events::add);
+        List<DiskEvent> events = new ArrayList<>();
+        for (DiskInfo disk : map.disks()) {
+            decide(disk, nowMs).ifPresent(events::add);
         }
         return fold(events);
     }
 
     /**
-     * Returns the number of nodes whose failure the last tick deferred because too many nodes were
+     * Returns the number of disks whose failure the last tick deferred because too many disks were
      * silent at once.
      */
     public int deferredFailureCount() {
         return deferredFailures;
     }
 
-    private List<NodeEvent> eventsOf(Heartbeat heartbeat, long nowMs) {
-        Optional<NodeInfo> known = map.node(heartbeat.node());
-        List<NodeEvent> events = new ArrayList<>();
+    private List<DiskEvent> eventsOf(Heartbeat heartbeat, long nowMs) {
+        Optional<DiskInfo> known = map.disk(heartbeat.disk());
+        List<DiskEvent> events = new ArrayList<>();
         String degradedReason = degradedReason(heartbeat, known.orElse(null), nowMs);
         boolean healthy = degradedReason.isEmpty();
         boolean full = heartbeat.isFull() && heartbeat.failedReason().isEmpty();
-        NodeDegraded degraded = new NodeDegraded(heartbeat.node(), degradedReason, nowMs, full);
+        DiskDegraded degraded = new DiskDegraded(heartbeat.disk(), degradedReason, nowMs, full);
         if (known.isEmpty()
                 || known.get().hasAdminState(AdminStateKind.REMOVED)
                 || hasRegistrationChanged(known.get(), heartbeat)) {
             events.add(
-                    new NodeJoined(
-                            heartbeat.node(),
+                    new DiskJoined(
+                            heartbeat.disk(),
                             heartbeat.location(),
                             heartbeat.endpoint(),
                             heartbeat.capacityBytes(),
@@ -197,10 +197,10 @@ public final class MembershipDecider {
             if (!healthy) {
                 events.add(degraded);
             }
-            if (known.isEmpty()) { // Only a retired node can name a successor that is not a member.
-                map.nodes().stream()
-                        .filter(old -> heartbeat.node().equals(old.successor()))
-                        .forEach(old -> events.add(new NodeRemoved(old.id(), nowMs)));
+            if (known.isEmpty()) { // Only a retired disk can name a successor that is not a member.
+                map.disks().stream()
+                        .filter(old -> heartbeat.disk().equals(old.successor()))
+                        .forEach(old -> events.add(new DiskRemoved(old.id(), nowMs)));
             }
             return events;
         }
@@ -211,10 +211,10 @@ public final class MembershipDecider {
                 }
             }
             case SUSPECTED, FAILED ->
-                    events.add(healthy ? new NodeReturned(heartbeat.node(), nowMs) : degraded);
+                    events.add(healthy ? new DiskReturned(heartbeat.disk(), nowMs) : degraded);
             case DEGRADED -> {
                 if (healthy) {
-                    events.add(new NodeReturned(heartbeat.node(), nowMs));
+                    events.add(new DiskReturned(heartbeat.disk(), nowMs));
                 } else if (known.get().full() != full) {
                     events.add(degraded);
                 }
@@ -225,104 +225,104 @@ public final class MembershipDecider {
     }
 
     /**
-     * Returns why a live node is degraded, or an empty string. The node's own report takes
+     * Returns why a live disk is degraded, or an empty string. The disk's own report takes
      * precedence over reports from others.
      */
-    private String degradedReason(Heartbeat heartbeat, @Nullable NodeInfo known, long nowMs) {
+    private String degradedReason(Heartbeat heartbeat, @Nullable DiskInfo known, long nowMs) {
         if (!heartbeat.degradedReason().isEmpty()) {
             return heartbeat.degradedReason();
         }
         String unreachableReason =
-                unreachable.degradedReason(heartbeat.node(), map.nodes().size(), nowMs);
-        boolean alreadyDegraded = known != null && known.health() == NodeHealth.DEGRADED;
+                unreachable.degradedReason(heartbeat.disk(), map.disks().size(), nowMs);
+        boolean alreadyDegraded = known != null && known.health() == DiskHealth.DEGRADED;
         if (!unreachableReason.isEmpty()) {
             return unreachableReason;
         }
-        String slowReason = slow.degradedReason(heartbeat.node(), alreadyDegraded);
-        return slowReason.isEmpty() || isNeededForWrites(heartbeat.node()) ? "" : slowReason;
+        String slowReason = slow.degradedReason(heartbeat.disk(), alreadyDegraded);
+        return slowReason.isEmpty() || isNeededForWrites(heartbeat.disk()) ? "" : slowReason;
     }
 
     /** With a bare quorum left, a pause of any other disk would fail writes. */
-    private boolean isNeededForWrites(NodeId id) {
+    private boolean isNeededForWrites(DiskId id) {
         return StandardClass.storableShards(
-                        map, node -> node.health().acceptsShards() && !node.id().equals(id))
+                        map, disk -> disk.health().acceptsShards() && !disk.id().equals(id))
                 <= StandardClass.of(map).scheme().writeQuorum();
     }
 
-    private static boolean hasRegistrationChanged(NodeInfo known, Heartbeat heartbeat) {
+    private static boolean hasRegistrationChanged(DiskInfo known, Heartbeat heartbeat) {
         return !known.location().equals(heartbeat.location())
                 || !known.endpoint().equals(heartbeat.endpoint())
                 || known.capacityBytes() != heartbeat.capacityBytes();
     }
 
-    private Optional<NodeEvent> decide(NodeInfo node, long nowMs) {
-        AdminState order = node.adminState();
+    private Optional<DiskEvent> decide(DiskInfo disk, long nowMs) {
+        AdminState order = disk.adminState();
         if (order != null && order.untilMs() > 0 && order.untilMs() <= nowMs) {
-            return Optional.of(new MaintenanceEnded(node.id(), nowMs));
+            return Optional.of(new MaintenanceEnded(disk.id(), nowMs));
         }
-        if (drains.isDrained(node) && !isAnySuspected()) {
-            return Optional.of(new NodeOffline(node.id(), nowMs));
+        if (drains.isDrained(disk) && !isAnySuspected()) {
+            return Optional.of(new DiskOffline(disk.id(), nowMs));
         }
-        long silentMs = silentMs(node.id(), nowMs);
-        return switch (node.health()) {
+        long silentMs = silentMs(disk.id(), nowMs);
+        return switch (disk.health()) {
             case HEALTHY, DEGRADED, DRAINING, MAINTENANCE ->
                     silentMs >= limits.suspectedAfterMs()
-                            ? Optional.of(new NodeSuspected(node.id(), silentMs, nowMs))
+                            ? Optional.of(new DiskSuspected(disk.id(), silentMs, nowMs))
                             : Optional.empty();
             case SUSPECTED -> {
                 if (silentMs < limits.failedAfterMs()
-                        || node.hasAdminState(AdminStateKind.MAINTENANCE)) {
+                        || disk.hasAdminState(AdminStateKind.MAINTENANCE)) {
                     yield Optional.empty();
                 }
-                if (isMassSilence(node.id(), nowMs)) {
+                if (isMassSilence(disk.id(), nowMs)) {
                     deferredFailures++;
-                    failureDeferredMs.put(node.id(), nowMs);
+                    failureDeferredMs.put(disk.id(), nowMs);
                     yield Optional.empty();
                 }
-                if (nowMs - failureDeferredMs.getOrDefault(node.id(), 0L)
+                if (nowMs - failureDeferredMs.getOrDefault(disk.id(), 0L)
                         < limits.suspectedAfterMs()) {
-                    // Grace period: the other silent nodes are returning one by one.
+                    // Grace period: the other silent disks are returning one by one.
                     yield Optional.empty();
                 }
                 yield Optional.of(
-                        new NodeFailed(node.id(), "silent for " + silentMs + " ms", nowMs));
+                        new DiskFailed(disk.id(), "silent for " + silentMs + " ms", nowMs));
             }
             case FAILED -> Optional.empty();
             case OFFLINE ->
                     isReplaced(order) && silentMs >= limits.failedAfterMs()
-                            ? Optional.of(new NodeRemoved(node.id(), nowMs))
+                            ? Optional.of(new DiskRemoved(disk.id(), nowMs))
                             : Optional.empty();
         };
     }
 
-    /** Returns whether a successor node has taken over all of the node's shards. */
+    /** Returns whether a successor disk has taken over all of the disk's shards. */
     private static boolean isReplaced(@Nullable AdminState order) {
         return order != null && order.kind() == AdminStateKind.OFFLINE && order.successor() != null;
     }
 
     /**
-     * Returns whether any node outside maintenance is suspected, in which case it is unknown which
+     * Returns whether any disk outside maintenance is suspected, in which case it is unknown which
      * copies will survive.
      */
     private boolean isAnySuspected() {
-        return map.nodes().stream()
-                .anyMatch(node ->
-                        node.health() == NodeHealth.SUSPECTED
-                                && !node.hasAdminState(AdminStateKind.MAINTENANCE));
+        return map.disks().stream()
+                .anyMatch(disk ->
+                        disk.health() == DiskHealth.SUSPECTED
+                                && !disk.hasAdminState(AdminStateKind.MAINTENANCE));
     }
 
     /**
-     * Returns whether the node fell silent together with more than a third of the members. Nodes
-     * that have been silent only briefly also count, because an outage need not reach all nodes
+     * Returns whether the disk fell silent together with more than a third of the members. Disks
+     * that have been silent only briefly also count, because an outage need not reach all disks
      * within a second.
      */
-    private boolean isMassSilence(NodeId id, long nowMs) {
+    private boolean isMassSilence(DiskId id, long nowMs) {
         long members =
-                map.nodes().stream().filter(other -> other.health() != NodeHealth.OFFLINE).count();
-        List<NodeInfo> silent =
-                map.nodes().stream()
-                        .filter(other -> other.health() != NodeHealth.OFFLINE)
-                        .filter(other -> other.health() != NodeHealth.FAILED)
+                map.disks().stream().filter(other -> other.health() != DiskHealth.OFFLINE).count();
+        List<DiskInfo> silent =
+                map.disks().stream()
+                        .filter(other -> other.health() != DiskHealth.OFFLINE)
+                        .filter(other -> other.health() != DiskHealth.FAILED)
                         .filter(other -> !other.hasAdminState(AdminStateKind.MAINTENANCE))
                         .filter(other -> silentMs(other.id(), nowMs) >= limits.quietMs())
                         .filter(other ->
@@ -331,48 +331,48 @@ public final class MembershipDecider {
                         .toList();
         // The disks of one machine do fall silent together.
         long hostCount = silent.stream().map(FailureDomain.HOST::nameOf).distinct().count();
-        return hostCount >= limits.massNodesMin() && silent.size() * 3L > members;
+        return hostCount >= limits.massDisksMin() && silent.size() * 3L > members;
     }
 
-    private NodeLiveness liveness(long nowMs) {
-        return new NodeLiveness() {
+    private DiskLiveness liveness(long nowMs) {
+        return new DiskLiveness() {
             @Override
-            public boolean isLive(NodeId node) {
-                return lastHeartbeatMs.containsKey(node) && !isSilent(node);
+            public boolean isLive(DiskId disk) {
+                return lastHeartbeatMs.containsKey(disk) && !isSilent(disk);
             }
 
             @Override
-            public boolean isSilent(NodeId node) {
-                return silentMs(node, nowMs) >= limits.suspectedAfterMs();
+            public boolean isSilent(DiskId disk) {
+                return silentMs(disk, nowMs) >= limits.suspectedAfterMs();
             }
 
             @Override
-            public long usedBytes(NodeInfo node) {
-                Heartbeat report = latestHeartbeats.get(node.id());
-                return report == null ? node.capacityBytes() : report.usedBytes();
+            public long usedBytes(DiskInfo disk) {
+                Heartbeat report = latestHeartbeats.get(disk.id());
+                return report == null ? disk.capacityBytes() : report.usedBytes();
             }
         };
     }
 
-    private long silentMs(NodeId id, long nowMs) {
+    private long silentMs(DiskId id, long nowMs) {
         return Math.max(nowMs - silenceStartMs(id), listening.silentMs(id));
     }
 
-    private long silenceStartMs(NodeId id) {
+    private long silenceStartMs(DiskId id) {
         return Math.max(lastHeartbeatMs.getOrDefault(id, silenceFloorMs), silenceFloorMs);
     }
 
-    private List<NodeEvent> fold(List<NodeEvent> events) {
-        for (NodeEvent event : events) {
-            map = NodeFold.apply(map, event);
+    private List<DiskEvent> fold(List<DiskEvent> events) {
+        for (DiskEvent event : events) {
+            map = DiskFold.apply(map, event);
             listening.onOwnChange(map.epoch());
-            if (event instanceof NodeRemoved || event instanceof NodeFailed) {
-                slow.remove(event.node());
-                unreachable.remove(event.node());
+            if (event instanceof DiskRemoved || event instanceof DiskFailed) {
+                slow.remove(event.disk());
+                unreachable.remove(event.disk());
             }
-            if (event instanceof NodeFailed
-                    || event instanceof NodeDraining
-                    || event instanceof NodeOffline) {
+            if (event instanceof DiskFailed
+                    || event instanceof DiskDraining
+                    || event instanceof DiskOffline) {
                 drains.reset(map.epoch());
             }
         }

@@ -6,16 +6,16 @@ import java.util.List;
 /**
  * Timeouts and thresholds of the failure detector.
  *
- * @param suspectedAfterMs the silence after which a node receives no new shards; must exceed a
+ * @param suspectedAfterMs the silence after which a disk receives no new shards; must exceed a
  *     tolerated pause of 3 s plus the 1 s heartbeat interval and the log's latency
- * @param failedAfterMs the silence after which a node's shards count as unavailable; under 10 s
- * @param quietMs if no node sends a heartbeat for this long, the detector assumes that it is
+ * @param failedAfterMs the silence after which a disk's shards count as unavailable; under 10 s
+ * @param quietMs if no disk sends a heartbeat for this long, the detector assumes that it is
  *     isolated; this plus the 1 s heartbeat interval must stay below {@code suspectedAfterMs}
  * @param pauseMs a longer gap between ticks means that the detector itself was paused
- * @param massWindowMs nodes that fall silent within this window count as falling silent together
- * @param massNodesMin the minimum number of silent hosts that can be treated as a local problem
+ * @param massWindowMs disks that fall silent within this window count as falling silent together
+ * @param massDisksMin the minimum number of silent hosts that can be treated as a local problem
  * @param drainMsMin the minimum duration of a drain, see {@link #DRAIN_MS_MIN}
- * @param classes the storage classes that the remaining nodes must support when a node is drained
+ * @param classes the storage classes that the remaining disks must support when a disk is drained
  */
 public record MembershipLimits(
         long suspectedAfterMs,
@@ -23,20 +23,20 @@ public record MembershipLimits(
         long quietMs,
         long pauseMs,
         long massWindowMs,
-        int massNodesMin,
+        int massDisksMin,
         long drainMsMin,
         List<StorageClass> classes) {
     /**
      * The default minimum duration of a drain. It exceeds the time that a writer needs to read a
-     * new map epoch, push a shard and retry the push on another node. This matters because a chunk
-     * in flight does not count against the node until it reaches its quorum.
+     * new map epoch, push a shard and retry the push on another disk. This matters because a chunk
+     * in flight does not count against the disk until it reaches its quorum.
      */
     public static final long DRAIN_MS_MIN = 45_000;
 
     public static final MembershipLimits DEFAULT =
             new MembershipLimits(5_000, 8_000, 2_000, 1_000, 10_000, 3);
 
-    /** Limits for four heartbeats per second, which fail a node within 3 s. */
+    /** Limits for four heartbeats per second, which fail a disk within 3 s. */
     public static final MembershipLimits FAST =
             new MembershipLimits(1_250, 2_250, 1_000, 1_000, 3_000, 3);
 
@@ -47,14 +47,14 @@ public record MembershipLimits(
             long quietMs,
             long pauseMs,
             long massWindowMs,
-            int massNodesMin) {
+            int massDisksMin) {
         this(
                 suspectedAfterMs,
                 failedAfterMs,
                 quietMs,
                 pauseMs,
                 massWindowMs,
-                massNodesMin,
+                massDisksMin,
                 DRAIN_MS_MIN,
                 StorageClass.ALL);
     }
@@ -64,10 +64,10 @@ public record MembershipLimits(
         if (pauseMs >= suspectedAfterMs
                 || quietMs >= suspectedAfterMs
                 || suspectedAfterMs >= failedAfterMs
-                || massNodesMin < 2) {
+                || massDisksMin < 2) {
             throw new IllegalArgumentException(
                     "expected pauseMs and quietMs < suspectedAfterMs < failedAfterMs, and"
-                            + " massNodesMin >= 2");
+                            + " massDisksMin >= 2");
         }
     }
 
@@ -79,7 +79,7 @@ public record MembershipLimits(
                 quietMs,
                 pauseMs,
                 massWindowMs,
-                massNodesMin,
+                massDisksMin,
                 otherMsMin,
                 otherClasses);
     }

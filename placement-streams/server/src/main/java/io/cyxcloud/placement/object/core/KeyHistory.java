@@ -13,21 +13,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The part of a key's history that a command needs.
  *
- * @param rows formerly current rows, loaded for erasures. A version appears once for each time that
- *     it was changed or became current again. Holds at most {@link ErasureDecider#ROWS_MAX} + 1
+ * @param rows formerly current rows, loaded for purges. A version appears once for each time that
+ *     it was changed or became current again. Holds at most {@link PurgeDecider#ROWS_MAX} + 1
  *     rows
- * @param erased the versions to remove from the history
- * @param erasedMs the log time of the key's latest erasure in Unix ms, or 0 if there was none;
+ * @param purged the versions to remove from the history
+ * @param purgedMs the log time of the key's latest purge in Unix ms, or 0 if there was none;
  *     loaded for restores
  * @param removed removed versions with inline or packed bodies: all of them, without inline bytes,
- *     for an erasure, and the named one for a relocation
- * @param formerPacks the packs that the key's versions were relocated from, loaded for erasures
- * @param discardedStreams released streams without a history row, loaded for erasures
+ *     for a purge, and the named one for a relocation
+ * @param formerPacks the packs that the key's versions were relocated from, loaded for purges
+ * @param discardedStreams released streams without a history row, loaded for purges
  */
 public record KeyHistory(
         List<ObjectRow> rows,
-        Set<VersionId> erased,
-        long erasedMs,
+        Set<VersionId> purged,
+        long purgedMs,
         List<RemovedRow> removed,
         List<FormerPack> formerPacks,
         List<StreamHold> discardedStreams) {
@@ -38,15 +38,15 @@ public record KeyHistory(
 
     public KeyHistory {
         rows = List.copyOf(rows);
-        erased = Set.copyOf(erased);
+        purged = Set.copyOf(purged);
         removed = List.copyOf(removed);
         formerPacks = List.copyOf(formerPacks);
         discardedStreams = List.copyOf(discardedStreams);
     }
 
     /** Creates a history without removed or relocated versions. */
-    public KeyHistory(List<ObjectRow> rows, Set<VersionId> erased, long erasedMs) {
-        this(rows, erased, erasedMs, List.of(), List.of(), List.of());
+    public KeyHistory(List<ObjectRow> rows, Set<VersionId> purged, long purgedMs) {
+        this(rows, purged, purgedMs, List.of(), List.of(), List.of());
     }
 
     /** Returns a removed version, or null if it is not loaded. */
@@ -68,15 +68,15 @@ public record KeyHistory(
         List<RemovedRow> updated = new ArrayList<>(removed);
         updated.set(
                 updated.indexOf(old), new RemovedRow(old.row().withBody(body), old.removedMs()));
-        return new KeyHistory(rows, erased, erasedMs, updated, formerPacks, discardedStreams);
+        return new KeyHistory(rows, purged, purgedMs, updated, formerPacks, discardedStreams);
     }
 
-    KeyHistory without(Set<VersionId> erasedIds, long atMs) {
+    KeyHistory without(Set<VersionId> purgedIds, long atMs) {
         return new KeyHistory(
-                rows.stream().filter(row -> !erasedIds.contains(row.id())).toList(),
-                erasedIds,
+                rows.stream().filter(row -> !purgedIds.contains(row.id())).toList(),
+                purgedIds,
                 atMs,
-                removed.stream().filter(one -> !erasedIds.contains(one.row().id())).toList(),
+                removed.stream().filter(one -> !purgedIds.contains(one.row().id())).toList(),
                 formerPacks,
                 discardedStreams);
     }

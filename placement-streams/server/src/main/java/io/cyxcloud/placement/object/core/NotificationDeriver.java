@@ -23,8 +23,8 @@ import io.cyxcloud.events.object.ObjectEvent.KeysRewrapped;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
-import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
 import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectPurged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
@@ -232,8 +232,8 @@ public final class NotificationDeriver {
                             EventType.OBJECT_RETENTION_PUT,
                             name(before, e.sequence(), e.version()),
                             null);
-            case ObjectErased
-                            _, // Live versions that are erased have their own ObjectDeleted events.
+            case ObjectPurged
+                            _, // Live versions that are purged have their own ObjectDeleted events.
                     ObjectLegalHoldSet _,
                     KeysRewrapped _,
                     EncryptionUpdated _,

@@ -148,12 +148,12 @@ public final class ObjectDecider {
     private static Decision<ObjectEvent, ObjectReply> commit(
             ObjectState state, CommitObject commit, long logMs) {
         ObjectVersion version = commit.version();
-        long erasedMs = state.history().erasedMs();
-        if (commit.restoredFromMs() > 0 && commit.restoredFromMs() <= erasedMs) {
+        long purgedMs = state.history().purgedMs();
+        if (commit.restoredFromMs() > 0 && commit.restoredFromMs() <= purgedMs) {
             return rejected(
                     Rejection.NO_SUCH_VERSION,
                     "a version of the key was purged at %s, so earlier versions cannot be restored"
-                            .formatted(Instant.ofEpochMilli(erasedMs)));
+                            .formatted(Instant.ofEpochMilli(purgedMs)));
         }
         Optional<ObjectRejected> rejection =
                 WritePreconditions.checkCondition(state.newest(), commit.condition())

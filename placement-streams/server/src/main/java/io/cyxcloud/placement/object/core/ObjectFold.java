@@ -20,8 +20,8 @@ import io.cyxcloud.events.object.ObjectEvent.KeysRewrapped;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
-import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
 import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectPurged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
@@ -85,9 +85,9 @@ public final class ObjectFold {
                     withoutOrphans(
                             state, removeVersion(state, deleted.version(), deleted.sequence()));
             case AnnotationsChanged changed -> annotationsChanged(state, changed);
-            case ObjectErased erased ->
+            case ObjectPurged purged ->
                     state.withHistory(
-                            state.history().without(Set.copyOf(erased.versions()), erased.atMs()));
+                            state.history().without(Set.copyOf(purged.versions()), purged.atMs()));
             case ObjectTagged tagged ->
                     updateVersion(
                             state,

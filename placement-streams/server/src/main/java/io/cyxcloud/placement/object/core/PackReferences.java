@@ -9,7 +9,7 @@ import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
 import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
-import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
+import io.cyxcloud.events.object.ObjectEvent.ObjectPurged;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionId;
@@ -85,14 +85,14 @@ final class PackReferences {
     }
 
     /**
-     * Marks every pack that holds a copy of an erased version.
+     * Marks every pack that holds a copy of a purged version.
      *
-     * @param before the state before the command; its earlier events have removed the erased
+     * @param before the state before the command; its earlier events have removed the purged
      *     versions
      */
-    static void erase(
-            ObjectState before, ObjectErased event, CommandPosition at, List<StreamEvent> derived) {
-        Set<VersionId> erased = Set.copyOf(event.versions());
+    static void purge(
+            ObjectState before, ObjectPurged event, CommandPosition at, List<StreamEvent> derived) {
+        Set<VersionId> purged = Set.copyOf(event.versions());
         List<RemovedRow> removed = new ArrayList<>(before.history().removed());
         for (VersionRow version : before.versionsAndTexts()) {
             if (version instanceof ObjectRow row) {
@@ -101,20 +101,20 @@ final class PackReferences {
         }
         Set<StreamEvent> released = new LinkedHashSet<>();
         for (RemovedRow one : removed) {
-            if (erased.contains(one.row().id())
+            if (purged.contains(one.row().id())
                     && one.row().version().body() instanceof Packed body) {
                 released.add(
                         released(
                                 body.pack(),
                                 one.row().id(),
                                 one.removedMs(),
-                                PackRelease.ERASED,
+                                PackRelease.PURGED,
                                 at));
             }
         }
         for (KeyHistory.FormerPack former : before.history().formerPacks()) {
-            if (erased.contains(former.version())) {
-                released.add(released(former.pack(), former.version(), 0, PackRelease.ERASED, at));
+            if (purged.contains(former.version())) {
+                released.add(released(former.pack(), former.version(), 0, PackRelease.PURGED, at));
             }
         }
         derived.addAll(released);

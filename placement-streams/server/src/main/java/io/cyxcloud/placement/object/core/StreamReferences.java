@@ -18,8 +18,8 @@ import io.cyxcloud.events.object.ObjectEvent.KeysRewrapped;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
-import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
 import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectPurged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
@@ -125,10 +125,10 @@ public final class StreamReferences {
                 case AnnotationsChanged changed -> referenceAnnotations(changed, position, derived);
                 case UploadAborted aborted ->
                         releaseParts(aborted.upload(), parts, Set.of(), position, derived);
-                case ObjectErased erased -> {
-                    releaseErased(before, erased, position, derived);
+                case ObjectPurged purged -> {
+                    releasePurged(before, purged, position, derived);
 
-                    PackReferences.erase(before, erased, position, derived);
+                    PackReferences.purge(before, purged, position, derived);
                 }
                 case DataRelocated moved -> {
                     relocate(state, moved, position, derived);
@@ -219,15 +219,15 @@ public final class StreamReferences {
     }
 
     /**
-     * Releases the streams of erased versions. Streams that were already released but are retained
+     * Releases the streams of purged versions. Streams that were already released but are retained
      * for as-of reads are released again.
      */
-    private static void releaseErased(
+    private static void releasePurged(
             ObjectState before,
-            ObjectErased erased,
+            ObjectPurged purged,
             CommandPosition position,
             List<StreamEvent> derived) {
-        Set<VersionId> versions = Set.copyOf(erased.versions());
+        Set<VersionId> versions = Set.copyOf(purged.versions());
         List<ObjectRow> rows =
                 Stream.concat(before.versionsAndTexts().stream(), before.history().rows().stream())
                         .filter(ObjectRow.class::isInstance)
@@ -239,12 +239,12 @@ public final class StreamReferences {
                 .filter(row -> versions.contains(row.id()))
                 .forEach(row -> released.addAll(holdsOf(row)));
         released.addAll(unreadable(before.history().discardedStreams(), rows));
-        ObjectName object = new ObjectName(erased.bucket(), erased.key());
+        ObjectName object = new ObjectName(purged.bucket(), purged.key());
         released.forEach(hold -> derived.add(released(hold, object, position)));
     }
 
     /**
-     * Returns the discarded streams that any erasure of the key releases, because no new request
+     * Returns the discarded streams that any purge of the key releases, because no new request
      * can read them. That excludes those of a version or a history row. The owners that are no
      * copies have one history window, so one of them stands for all.
      */
@@ -321,15 +321,15 @@ public final class StreamReferences {
     }
 
     private static StreamEvent released(
-            StreamHold hold, @Nullable ObjectName erased, CommandPosition position) {
+            StreamHold hold, @Nullable ObjectName purged, CommandPosition position) {
         return new StreamReleased(
                 hold.stream(),
                 hold.owner(),
                 position.partition(),
                 position.offset(),
                 position.timeMs(),
-                erased != null,
+                purged != null,
                 hold.copyId(),
-                erased);
+                purged);
     }
 }

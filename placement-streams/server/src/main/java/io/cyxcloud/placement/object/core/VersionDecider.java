@@ -4,9 +4,9 @@ import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
 
 import io.cyxcloud.events.object.ObjectCommand.DeleteAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.PutAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.RecordReplication;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
@@ -52,7 +52,7 @@ final class VersionDecider {
                             : state.rules().isVersioned()
                                     ? createDeleteMarker(state, delete, logMs)
                                     : deleteCurrent(state, delete);
-            case EraseObject erase -> ErasureDecider.erase(state, erase, logMs);
+            case PurgeObject purge -> PurgeDecider.purge(state, purge, logMs);
             case ExpireVersion expire -> ExpiryDecider.expire(state, expire, logMs);
             case RelocateData relocate -> RelocationDecider.decide(state, relocate, logMs);
             case RewrapKeys rewrap -> RewrapDecider.decide(state, rewrap);

@@ -13,7 +13,7 @@ import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
@@ -38,10 +38,10 @@ class ChunkDeciderTest {
     private static final StreamId SYSTEM_STREAM =
             new StreamId(UUID.fromString("ffffc700-0000-8000-0000-000000000001"));
     private static final ShardId SHARD = new ShardId(new ChunkId(STREAM, 0), 0);
-    private static final NodeId NODE = StreamWrites.NODES.getFirst();
+    private static final DiskId DISK = StreamWrites.DISKS.getFirst();
 
     private final ChunkDecider decider =
-            new ChunkDecider(LIMITS, UnavailableNodes.NONE, Map.of(), 0);
+            new ChunkDecider(LIMITS, UnavailableDisks.NONE, Map.of(), 0);
     private final State state = new State();
 
     private static final class State implements ChunkState {
@@ -70,13 +70,13 @@ class ChunkDeciderTest {
     }
 
     @Test
-    void theLeaseOfAnUnplacedStreamStartsAtACurrentWatermarkWhateverTheNodesClock() {
+    void theLeaseOfAnUnplacedStreamStartsAtACurrentWatermarkWhateverTheDisksClock() {
         state.apply(decider.decide(state, StreamWrites.stored(STREAM, 0, 0), NOW_MS));
 
         assertThat(sweep(NOW_MS - 500_000, false)).as("a lagging watermark").isEmpty();
         assertThat(sweep(NOW_MS, true)).isEmpty();
         assertThat(sweep(NOW_MS + LIMITS.unplacedMs(), true)).isEmpty();
-        assertThat(sweep(NOW_MS + LIMITS.unplacedMs() + 1, true)).containsExactly(NODE);
+        assertThat(sweep(NOW_MS + LIMITS.unplacedMs() + 1, true)).containsExactly(DISK);
     }
 
     @Test
@@ -89,7 +89,7 @@ class ChunkDeciderTest {
         assertThat(sweep(stream, 2 * NOW_MS, true)).isEmpty();
 
         state.apply(decider.decide(state, new StreamAbandoned(stream, NOW_MS)));
-        assertThat(sweep(stream, 2 * NOW_MS, true)).containsExactly(NODE);
+        assertThat(sweep(stream, 2 * NOW_MS, true)).containsExactly(DISK);
     }
 
     @ParameterizedTest
@@ -110,7 +110,7 @@ class ChunkDeciderTest {
         } else {
             assertThat(dueMs).isGreaterThanOrEqualTo(NOW_MS + LIMITS.horizonMs());
         }
-        assertThat(sweep(stream, dueMs, true)).isEqualTo(StreamWrites.NODES);
+        assertThat(sweep(stream, dueMs, true)).isEqualTo(StreamWrites.DISKS);
     }
 
     @Test
@@ -119,12 +119,12 @@ class ChunkDeciderTest {
         state.apply(decider.decide(state, StreamWrites.placed(STREAM, NOW_MS, NOW_MS + 5_000)));
 
         assertThat(sweep(NOW_MS + 5_000, true)).isEmpty();
-        assertThat(sweep(NOW_MS + 5_001, true)).isEqualTo(StreamWrites.NODES);
+        assertThat(sweep(NOW_MS + 5_001, true)).isEqualTo(StreamWrites.DISKS);
     }
 
     @Test
     void aDeletionFromAnUnknownChunkCreatesNoRow() {
-        state.apply(decider.decide(state, new ShardDeleted(SHARD, NODE, NOW_MS), NOW_MS));
+        state.apply(decider.decide(state, new ShardDeleted(SHARD, DISK, NOW_MS), NOW_MS));
 
         assertThat(state.chunk).isNull();
         assertThat(state.stream).isNull();
@@ -133,15 +133,15 @@ class ChunkDeciderTest {
     @Test
     void anOldRetirementChangesTheRowButDeletesNothing() {
         state.apply(decider.decide(state, StreamWrites.stored(STREAM, 0, NOW_MS), NOW_MS));
-        var copy = new ShardStored(SHARD, new NodeId("other"), 100, Bytes.EMPTY, NOW_MS);
+        var copy = new ShardStored(SHARD, new DiskId("other"), 100, Bytes.EMPTY, NOW_MS);
         state.apply(decider.decide(state, copy, NOW_MS));
-        var retired = new ShardRetired(SHARD, NODE, NOW_MS);
+        var retired = new ShardRetired(SHARD, DISK, NOW_MS);
 
         ChunkDecision recent = decider.decide(state, retired, NOW_MS);
         ChunkDecision old =
                 decider.decide(state, retired, NOW_MS + ChunkDecider.RETIREMENT_AGE_MAX_MS);
 
-        assertThat(recent.deletions()).extracting(ShardHolder::node).containsExactly(NODE);
+        assertThat(recent.deletions()).extracting(ShardHolder::disk).containsExactly(DISK);
         assertThat(old.deletions()).isEmpty();
         assertThat(old.row()).isNotNull().isEqualTo(recent.row());
     }
@@ -150,20 +150,20 @@ class ChunkDeciderTest {
         state.stream = StreamFold.apply(requireNonNull(state.stream), event, LIMITS);
     }
 
-    /** Decides the stream at a watermark, and returns the nodes that must delete a shard. */
-    private List<NodeId> sweep(long logMs, boolean leasesAreFinal) {
+    /** Decides the stream at a watermark, and returns the disks that must delete a shard. */
+    private List<DiskId> sweep(long logMs, boolean leasesAreFinal) {
         return sweep(STREAM, logMs, leasesAreFinal);
     }
 
-    private List<NodeId> sweep(StreamId stream, long logMs, boolean leasesAreFinal) {
+    private List<DiskId> sweep(StreamId stream, long logMs, boolean leasesAreFinal) {
         var decision =
-                new GarbageDecider(LIMITS, UnavailableNodes.NONE, logMs, logMs, leasesAreFinal)
+                new GarbageDecider(LIMITS, UnavailableDisks.NONE, logMs, logMs, leasesAreFinal)
                         .decide(state, stream, requireNonNull(state.stream), 10);
         state.stream = decision.row();
         decision.chunks().forEach(state::apply);
         return decision.chunks().stream()
                 .flatMap(chunk -> chunk.deletions().stream())
-                .map(ShardHolder::node)
+                .map(ShardHolder::disk)
                 .toList();
     }
 }

@@ -18,7 +18,7 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
@@ -41,10 +41,10 @@ class ChunkFoldTest {
     private static final RedundancyScheme SCHEME = RedundancyScheme.RS_4_2;
 
     private ChunkRow row = ChunkRow.EMPTY;
-    private Set<NodeId> down = Set.of();
+    private Set<DiskId> down = Set.of();
 
-    private static NodeId node(int number) {
-        return new NodeId("n" + number);
+    private static DiskId disk(int number) {
+        return new DiskId("n" + number);
     }
 
     private static ChunkPlaced placed() {
@@ -55,22 +55,22 @@ class ChunkFoldTest {
                 1,
                 400,
                 100,
-                IntStream.range(0, 6).mapToObj(ChunkFoldTest::node).toList(),
+                IntStream.range(0, 6).mapToObj(ChunkFoldTest::disk).toList(),
                 1,
                 0,
                 List.of());
     }
 
-    private static ShardStored stored(int index, int node) {
-        return new ShardStored(new ShardId(CHUNK, index), node(node), 100, Bytes.EMPTY, 2);
+    private static ShardStored stored(int index, int disk) {
+        return new ShardStored(new ShardId(CHUNK, index), disk(disk), 100, Bytes.EMPTY, 2);
     }
 
-    private static ShardMissing missing(int index, int node) {
-        return new ShardMissing(new ShardId(CHUNK, index), node(node), "gateway", 3);
+    private static ShardMissing missing(int index, int disk) {
+        return new ShardMissing(new ShardId(CHUNK, index), disk(disk), "gateway", 3);
     }
 
     private static ShardRedirected redirected(int index, int from, int to) {
-        return new ShardRedirected(new ShardId(CHUNK, index), node(from), node(to), 2);
+        return new ShardRedirected(new ShardId(CHUNK, index), disk(from), disk(to), 2);
     }
 
     private List<ChunkEvent> when(Object event) {
@@ -120,9 +120,9 @@ class ChunkFoldTest {
      */
     @Test
     void lrcChunkIsLostWhenAvailableShardsAreUndecodable() {
-        List<NodeId> nodes = IntStream.range(0, 16).mapToObj(ChunkFoldTest::node).toList();
+        List<DiskId> disks = IntStream.range(0, 16).mapToObj(ChunkFoldTest::disk).toList();
         RedundancyScheme scheme = RedundancyScheme.LRC_12_2_2;
-        var _ = when(new ChunkPlaced(CHUNK, "LOCAL", scheme, 1, 1200, 100, nodes, 1, 0, List.of()));
+        var _ = when(new ChunkPlaced(CHUNK, "LOCAL", scheme, 1, 1200, 100, disks, 1, 0, List.of()));
         for (int i = 0; i < 13; i++) {
             assertThat(when(stored(i, i))).isEmpty();
         }
@@ -142,7 +142,7 @@ class ChunkFoldTest {
         for (int i = 0; i < 6; i++) {
             assertThat(when(stored(i, i))).isEmpty();
         }
-        assertThat(ChunkHealthEvaluator.locate(CHUNK, row, UnavailableNodes.down(down))).isEmpty();
+        assertThat(ChunkHealthEvaluator.locate(CHUNK, row, UnavailableDisks.down(down))).isEmpty();
         assertThat(when(placed()))
                 .containsExactly(new QuorumSatisfied(CHUNK, 6), new ChunkComplete(CHUNK));
     }
@@ -155,19 +155,19 @@ class ChunkFoldTest {
         var _ = when(stored(1, 9));
         var _ = when(missing(2, 2));
         assertThat(
-                        ChunkHealthEvaluator.locate(CHUNK, row, UnavailableNodes.down(down))
+                        ChunkHealthEvaluator.locate(CHUNK, row, UnavailableDisks.down(down))
                                 .orElseThrow()
                                 .shards())
                 .containsExactly(
-                        new ShardLocation(0, node(0), true),
-                        new ShardLocation(1, node(9), true),
-                        new ShardLocation(3, node(3), false),
-                        new ShardLocation(4, node(4), false),
-                        new ShardLocation(5, node(5), false));
+                        new ShardLocation(0, disk(0), true),
+                        new ShardLocation(1, disk(9), true),
+                        new ShardLocation(3, disk(3), false),
+                        new ShardLocation(4, disk(4), false),
+                        new ShardLocation(5, disk(5), false));
     }
 
-    private List<ChunkEvent> whenDown(Integer... nodes) {
-        down = Arrays.stream(nodes).map(ChunkFoldTest::node).collect(Collectors.toSet());
+    private List<ChunkEvent> whenDown(Integer... disks) {
+        down = Arrays.stream(disks).map(ChunkFoldTest::disk).collect(Collectors.toSet());
         ChunkTransition transition = ChunkTransition.of(CHUNK, row, row, down);
         row = transition.row();
         return withoutLayouts(transition.events());
@@ -181,7 +181,7 @@ class ChunkFoldTest {
     }
 
     @Test
-    void nodesThatFailDegradeAndReturnHeals() {
+    void disksThatFailDegradeAndReturnHeals() {
         givenComplete();
         assertThat(whenDown(7, 8)).as("others").isEmpty();
         assertThat(whenDown(2)).containsExactly(Given.degraded(CHUNK, List.of(2), 5));
@@ -197,11 +197,11 @@ class ChunkFoldTest {
     }
 
     @Test
-    void lostShardsAndFailedNodesAddUpAndRebuiltShardsCount() {
+    void lostShardsAndFailedDisksAddUpAndRebuiltShardsCount() {
         givenComplete();
         var _ = whenDown(1);
         assertThat(when(missing(3, 3))).containsExactly(Given.degraded(CHUNK, List.of(1, 3), 4));
-        assertThat(when(missing(1, 1))).as("already missing because the node is down").isEmpty();
+        assertThat(when(missing(1, 1))).as("already missing because the disk is down").isEmpty();
         assertThat(when(stored(3, 8))).containsExactly(Given.degraded(CHUNK, List.of(1), 5));
         assertThat(whenDown()).as("back without its shard").isEmpty();
         assertThat(when(stored(1, 9))).containsExactly(new ChunkComplete(CHUNK));
@@ -209,7 +209,7 @@ class ChunkFoldTest {
     }
 
     @Test
-    void unacknowledgedShardOnFailedNodeIsMissingAfterQuorum() {
+    void unacknowledgedShardOnFailedDiskIsMissingAfterQuorum() {
         var _ = when(placed());
         assertThat(whenDown(5)).isEmpty();
         for (int i = 0; i < 4; i++) {
@@ -253,7 +253,7 @@ class ChunkFoldTest {
         for (int i = 0; i < 5; i++) {
             var _ = when(stored(i, i));
         }
-        assertThat(ChunkHealthEvaluator.health(row, UnavailableNodes.down(down)))
+        assertThat(ChunkHealthEvaluator.health(row, UnavailableDisks.down(down)))
                 .isEqualTo(new ChunkHealth(List.of(), 5));
         assertThat(whenChecked()).containsExactly(Given.degraded(CHUNK, List.of(5), 5));
         assertThat(whenChecked()).as("again").isEmpty();
@@ -311,7 +311,7 @@ class ChunkFoldTest {
         var _ = whenDown(0, 3);
         var _ = when(missing(1, 1));
         assertThat(
-                        ChunkHealthEvaluator.locate(CHUNK, row, UnavailableNodes.down(down))
+                        ChunkHealthEvaluator.locate(CHUNK, row, UnavailableDisks.down(down))
                                 .orElseThrow()
                                 .health())
                 .isEqualTo(new ChunkHealth(List.of(0, 1, 3), 3));
@@ -327,15 +327,15 @@ class ChunkFoldTest {
             List<Object> shards = new ArrayList<>();
             for (int i = 0; i < 30; i++) {
                 int index = random.nextInt(6);
-                int node = random.nextInt(9);
+                int disk = random.nextInt(9);
                 switch (random.nextInt(6)) {
-                    case 0 -> placements.add(redirected(index, node, random.nextInt(9)));
+                    case 0 -> placements.add(redirected(index, disk, random.nextInt(9)));
                     case 1 ->
                             placements.add(
                                     ShardMoveTest.ordered(
-                                            index, node, (node + 1 + random.nextInt(8)) % 9));
-                    case 2 -> shards.add(missing(index, node));
-                    case 3 -> shards.add(ShardMoveTest.retired(index, node));
+                                            index, disk, (disk + 1 + random.nextInt(8)) % 9));
+                    case 2 -> shards.add(missing(index, disk));
+                    case 3 -> shards.add(ShardMoveTest.retired(index, disk));
                     default -> shards.add(stored(index, random.nextInt(9)));
                 }
             }

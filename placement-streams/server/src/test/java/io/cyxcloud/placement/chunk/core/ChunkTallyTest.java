@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.row.ChunkRow;
@@ -36,28 +36,28 @@ class ChunkTallyTest {
                 new ChunkTally(
                         IntStream.range(0, hosts.length())
                                 .mapToObj(i ->
-                                        new NodeInfo(
-                                                node(i),
-                                                new NodeLocation(
+                                        new DiskInfo(
+                                                disk(i),
+                                                new DiskLocation(
                                                         "dc", "r", hosts.substring(i, i + 1), ""),
-                                                new NodeEndpoint("h", 1),
+                                                new DiskEndpoint("h", 1),
                                                 1,
-                                                NodeHealth.HEALTHY))
+                                                DiskHealth.HEALTHY))
                                 .toList());
         assertThat(addWithLastShardOn(tally, 5)).containsExactly(0, 0, 1, 2);
         assertThat(addWithLastShardOn(tally, 6)).as("crowded host").containsExactly(0, 0, 0, 2);
-        assertThat(addWithLastShardOn(tally, 7)).as("unknown node").containsExactly(0, 0, 0, 1);
+        assertThat(addWithLastShardOn(tally, 7)).as("unknown disk").containsExactly(0, 0, 0, 1);
         assertThat(addWithLastShardOn(tally, 5)).containsExactly(0, 0, 0, 1);
     }
 
     @Test
     void countsChunksByAvailableShards() {
         ChunkTally tally = new ChunkTally(List.of());
-        tally.add(row(6, QUORUM, 6), UnavailableNodes.NONE);
-        tally.add(row(6, QUORUM, 6), UnavailableNodes.NONE);
-        tally.add(row(5, QUORUM, 6), UnavailableNodes.NONE);
-        tally.add(row(4, QUORUM, 6), UnavailableNodes.NONE);
-        tally.add(row(3, QUORUM, 6), UnavailableNodes.NONE);
+        tally.add(row(6, QUORUM, 6), UnavailableDisks.NONE);
+        tally.add(row(6, QUORUM, 6), UnavailableDisks.NONE);
+        tally.add(row(5, QUORUM, 6), UnavailableDisks.NONE);
+        tally.add(row(4, QUORUM, 6), UnavailableDisks.NONE);
+        tally.add(row(3, QUORUM, 6), UnavailableDisks.NONE);
         assertThat(tally.counts())
                 .containsExactly(
                         count(6, 2, false, 2),
@@ -69,30 +69,30 @@ class ChunkTallyTest {
     @Test
     void inFlightShardsAreNotMissing() {
         ChunkTally tally = new ChunkTally(List.of());
-        tally.add(row(5, QUORUM, 5), UnavailableNodes.NONE); // no event for the sixth shard yet
-        tally.add(row(2, 2, 2), UnavailableNodes.NONE); // before the quorum
+        tally.add(row(5, QUORUM, 5), UnavailableDisks.NONE); // no event for the sixth shard yet
+        tally.add(row(2, 2, 2), UnavailableDisks.NONE); // before the quorum
         assertThat(tally.counts()).containsExactly(count(5, 1, true, 1), count(2, -1, true, 1));
     }
 
     @Test
     void unreportedShardsOfOverdueChunkAreMissing() {
         ChunkTally tally = new ChunkTally(List.of());
-        tally.add(row(5, QUORUM, 5).withOverdue(true), UnavailableNodes.NONE);
+        tally.add(row(5, QUORUM, 5).withOverdue(true), UnavailableDisks.NONE);
         assertThat(tally.counts()).containsExactly(count(5, 1, false, 1));
     }
 
     @Test
-    void shardsOfNodesThatAreDownDoNotCount() {
+    void shardsOfDisksThatAreDownDoNotCount() {
         ChunkTally tally = new ChunkTally(List.of());
-        tally.add(row(6, QUORUM, 6), UnavailableNodes.down(Set.of(node(0), node(5))));
+        tally.add(row(6, QUORUM, 6), UnavailableDisks.down(Set.of(disk(0), disk(5))));
         assertThat(tally.counts()).containsExactly(count(4, 0, false, 1));
     }
 
     @Test
     void ignoresUnplacedAndReleasedChunks() {
         ChunkTally tally = new ChunkTally(List.of());
-        tally.add(ChunkRow.EMPTY, UnavailableNodes.NONE);
-        tally.add(new ChunkRow(SHAPE, List.of(), 6, true, null, false), UnavailableNodes.NONE);
+        tally.add(ChunkRow.EMPTY, UnavailableDisks.NONE);
+        tally.add(new ChunkRow(SHAPE, List.of(), 6, true, null, false), UnavailableDisks.NONE);
         assertThat(tally.counts()).isEmpty();
     }
 
@@ -107,7 +107,7 @@ class ChunkTallyTest {
             int available = random.nextInt(reported + 1);
             tally.add(
                     row(available, random.nextInt(7), reported).withOverdue(random.nextBoolean()),
-                    UnavailableNodes.down(Set.of(node(random.nextInt(9)))));
+                    UnavailableDisks.down(Set.of(disk(random.nextInt(9)))));
         }
         List<ChunkCount> counts = tally.counts();
         assertThat(counts.stream().mapToLong(ChunkCount::chunkCount).sum())
@@ -130,20 +130,20 @@ class ChunkTallyTest {
         for (int i = 0; i < reported; i++) {
             holders.add(
                     new ShardHolder(
-                            i, node(i), true, i < available ? ShardState.STORED : ShardState.GONE));
+                            i, disk(i), true, i < available ? ShardState.STORED : ShardState.GONE));
         }
         return new ChunkRow(SHAPE, holders, storedMax, false, null, false);
     }
 
-    private static List<Integer> addWithLastShardOn(ChunkTally tally, int node) {
+    private static List<Integer> addWithLastShardOn(ChunkTally tally, int disk) {
         List<ShardHolder> holders = new ArrayList<>(row(5, QUORUM, 5).holders());
-        holders.add(new ShardHolder(5, node(node), true, ShardState.STORED));
-        tally.add(new ChunkRow(SHAPE, holders, 6, false, null, false), UnavailableNodes.NONE);
+        holders.add(new ShardHolder(5, disk(disk), true, ShardState.STORED));
+        tally.add(new ChunkRow(SHAPE, holders, 6, false, null, false), UnavailableDisks.NONE);
         return tally.counts().getFirst().domainsSurvived();
     }
 
-    private static NodeId node(int number) {
-        return new NodeId("n" + number);
+    private static DiskId disk(int number) {
+        return new DiskId("n" + number);
     }
 
     private static ChunkCount count(int available, int survived, boolean settling, long chunks) {

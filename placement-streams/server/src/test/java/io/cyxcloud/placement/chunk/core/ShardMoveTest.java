@@ -14,7 +14,7 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
@@ -31,36 +31,36 @@ class ShardMoveTest {
     private static final ChunkId CHUNK = new ChunkId(new StreamId(Given.id(5)), 3);
 
     private ChunkRow row = ChunkRow.EMPTY;
-    private UnavailableNodes unavailable = UnavailableNodes.NONE;
+    private UnavailableDisks unavailable = UnavailableDisks.NONE;
 
-    static NodeId node(int number) {
-        return new NodeId("n" + number);
+    static DiskId disk(int number) {
+        return new DiskId("n" + number);
     }
 
     static ShardMoveRequested ordered(int index, int from, int to) {
-        return new ShardMoveRequested(new ShardId(CHUNK, index), node(from), node(to), "test", 4);
+        return new ShardMoveRequested(new ShardId(CHUNK, index), disk(from), disk(to), "test", 4);
     }
 
-    static ShardRetired retired(int index, int node) {
-        return new ShardRetired(new ShardId(CHUNK, index), node(node), 5);
+    static ShardRetired retired(int index, int disk) {
+        return new ShardRetired(new ShardId(CHUNK, index), disk(disk), 5);
     }
 
-    private static ShardStored stored(int index, int node) {
-        return new ShardStored(new ShardId(CHUNK, index), node(node), 100, Bytes.EMPTY, 2);
+    private static ShardStored stored(int index, int disk) {
+        return new ShardStored(new ShardId(CHUNK, index), disk(disk), 100, Bytes.EMPTY, 2);
     }
 
-    private static ShardMissing missing(int index, int node) {
-        return new ShardMissing(new ShardId(CHUNK, index), node(node), "gateway", 3);
+    private static ShardMissing missing(int index, int disk) {
+        return new ShardMissing(new ShardId(CHUNK, index), disk(disk), "gateway", 3);
     }
 
-    private static ShardDeleted deleted(int index, int node) {
-        return new ShardDeleted(new ShardId(CHUNK, index), node(node), 6);
+    private static ShardDeleted deleted(int index, int disk) {
+        return new ShardDeleted(new ShardId(CHUNK, index), disk(disk), 6);
     }
 
-    /** Stores six shards on nodes 0 to 5. */
+    /** Stores six shards on disks 0 to 5. */
     @BeforeEach
     void complete() {
-        List<NodeId> nodes = IntStream.range(0, 6).mapToObj(ShardMoveTest::node).toList();
+        List<DiskId> disks = IntStream.range(0, 6).mapToObj(ShardMoveTest::disk).toList();
         var _ =
                 when(
                         new ChunkPlaced(
@@ -70,7 +70,7 @@ class ShardMoveTest {
                                 1,
                                 400,
                                 100,
-                                nodes,
+                                disks,
                                 1,
                                 0,
                                 List.of()));
@@ -84,7 +84,7 @@ class ShardMoveTest {
                         : ChunkFold.apply(row, (ShardEvent) event));
     }
 
-    private List<ChunkEvent> whenUnavailable(UnavailableNodes now) {
+    private List<ChunkEvent> whenUnavailable(UnavailableDisks now) {
         unavailable = now;
         return transitionTo(row);
     }
@@ -95,10 +95,10 @@ class ShardMoveTest {
         return transition.events();
     }
 
-    /** Returns the shard index and node of each surplus copy. */
+    /** Returns the shard index and disk of each surplus copy. */
     private List<String> surplusCopies() {
         return ChunkHealthEvaluator.surplusCopies(row, unavailable).stream()
-                .map(copy -> copy.index() + " on " + copy.node())
+                .map(copy -> copy.index() + " on " + copy.disk())
                 .toList();
     }
 
@@ -124,7 +124,7 @@ class ShardMoveTest {
         assertThat(ChunkHealthEvaluator.locate(CHUNK, row, unavailable).orElseThrow().shards())
                 .as("readers do not see the retired copy")
                 .hasSize(6)
-                .noneMatch(shard -> shard.node().equals(node(2)));
+                .noneMatch(shard -> shard.disk().equals(disk(2)));
         assertThat(row.holders()).filteredOn(holder -> holder.retired()).hasSize(1);
 
         assertThat(when(deleted(2, 2))).isEmpty();
@@ -139,7 +139,7 @@ class ShardMoveTest {
         var _ = when(retired(2, 2));
         assertThat(when(missing(2, 7))).isNotEmpty();
         assertThat(ChunkHealthEvaluator.health(row, unavailable).missing()).containsExactly(2);
-        assertThat(when(stored(2, 2))).as("the node acknowledges the shard again").isNotEmpty();
+        assertThat(when(stored(2, 2))).as("the disk acknowledges the shard again").isNotEmpty();
         assertThat(ChunkHealthEvaluator.health(row, unavailable).availableCount()).isEqualTo(6);
     }
 
@@ -151,52 +151,52 @@ class ShardMoveTest {
         assertThat(surplusCopies()).isEmpty();
         var _ = when(stored(0, 8));
         assertThat(surplusCopies()).containsExactly("2 on n2");
-        var _ = whenUnavailable(UnavailableNodes.down(Set.of(node(4))));
+        var _ = whenUnavailable(UnavailableDisks.down(Set.of(disk(4))));
         assertThat(surplusCopies()).isEmpty();
     }
 
     @Test
     void moveWaitsWhileTargetIsDownOrDraining() {
         assertDraining(when(ordered(2, 2, 7)), 2);
-        assertDraining(whenUnavailable(UnavailableNodes.down(Set.of(node(7)))));
-        assertDraining(whenUnavailable(UnavailableNodes.NONE), 2);
-        assertDraining(whenUnavailable(new UnavailableNodes(Set.of(), Set.of(node(7)))));
+        assertDraining(whenUnavailable(UnavailableDisks.down(Set.of(disk(7)))));
+        assertDraining(whenUnavailable(UnavailableDisks.NONE), 2);
+        assertDraining(whenUnavailable(new UnavailableDisks(Set.of(), Set.of(disk(7)))));
         assertThat(when(ordered(2, 7, 2))).as("moved back").isEmpty();
-        assertThat(whenUnavailable(UnavailableNodes.NONE)).isEmpty();
+        assertThat(whenUnavailable(UnavailableDisks.NONE)).isEmpty();
         assertThat(surplusCopies()).isEmpty();
     }
 
     @Test
-    void copyOnAnotherNodeAlsoCompletesMove() {
+    void copyOnAnotherDiskAlsoCompletesMove() {
         var _ = when(ordered(2, 2, 7));
         assertDraining(when(stored(2, 8)));
         assertThat(surplusCopies()).containsExactly("2 on n2");
     }
 
     @Test
-    void aDrainingNodeKeepsItsCopy() {
+    void aDrainingDiskKeepsItsCopy() {
         var _ = when(ordered(2, 2, 7));
-        var _ = whenUnavailable(new UnavailableNodes(Set.of(), Set.of(node(2))));
+        var _ = whenUnavailable(new UnavailableDisks(Set.of(), Set.of(disk(2))));
         var _ = when(stored(2, 7));
         assertThat(surplusCopies()).isEmpty();
-        var _ = whenUnavailable(UnavailableNodes.NONE);
+        var _ = whenUnavailable(UnavailableDisks.NONE);
         assertThat(surplusCopies()).containsExactly("2 on n2");
     }
 
     @Test
-    void returningNodeDropsShardRebuiltElsewhere() {
-        var _ = whenUnavailable(UnavailableNodes.down(Set.of(node(1), node(3))));
+    void returningDiskDropsShardRebuiltElsewhere() {
+        var _ = whenUnavailable(UnavailableDisks.down(Set.of(disk(1), disk(3))));
         var _ = when(stored(1, 8));
         assertThat(surplusCopies()).as("away").isEmpty();
-        var _ = whenUnavailable(UnavailableNodes.NONE);
+        var _ = whenUnavailable(UnavailableDisks.NONE);
         assertThat(surplusCopies()).containsExactly("1 on n1");
     }
 
     @Test
     void returnedCopyIsSurplusOnceChunkIsFullyRedundant() {
-        var _ = whenUnavailable(UnavailableNodes.down(Set.of(node(1), node(3))));
+        var _ = whenUnavailable(UnavailableDisks.down(Set.of(disk(1), disk(3))));
         var _ = when(stored(1, 8));
-        var _ = whenUnavailable(UnavailableNodes.down(Set.of(node(3))));
+        var _ = whenUnavailable(UnavailableDisks.down(Set.of(disk(3))));
         assertThat(surplusCopies()).as("a shard is missing").isEmpty();
         var _ = when(stored(3, 7));
         assertThat(surplusCopies()).containsExactly("1 on n1");
@@ -206,7 +206,7 @@ class ShardMoveTest {
     void drainingShardsAreEmittedAgainAfterRetiredCopyIsDeleted() {
         var _ = when(stored(1, 7));
         var _ = when(retired(1, 7));
-        assertDraining(whenUnavailable(new UnavailableNodes(Set.of(), Set.of(node(3)))), 3);
+        assertDraining(whenUnavailable(new UnavailableDisks(Set.of(), Set.of(disk(3)))), 3);
         assertDraining(when(deleted(1, 7)), 3);
     }
 

@@ -7,7 +7,7 @@ import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StreamId;
@@ -38,7 +38,7 @@ class StreamFoldTest {
                                 1,
                                 400,
                                 100,
-                                IntStream.range(0, 6).mapToObj(i -> new NodeId("n" + i)).toList(),
+                                IntStream.range(0, 6).mapToObj(i -> new DiskId("n" + i)).toList(),
                                 100,
                                 leaseEndMs,
                                 List.of()),
@@ -77,7 +77,7 @@ class StreamFoldTest {
                         LIMITS);
     }
 
-    private void erase(long owner, int partition, long offset, long atMs) {
+    private void purge(long owner, int partition, long offset, long atMs) {
         row =
                 StreamFold.apply(
                         row,
@@ -115,7 +115,7 @@ class StreamFoldTest {
     void aFencedStreamWithoutHistoryIsDueEvenIfTheWindowIsZero() {
         place(LEASE_END);
         reference(1, 0, 1, 120);
-        erase(1, 0, 2, 130);
+        purge(1, 0, 2, 130);
         GarbageLimits noWindow = GarbageLimits.of(0, 9_000);
         row = StreamFold.withCopies(row.withSharing(row.sharing().fenced()), 0, 0, noWindow);
         assertThat(row.historyMs()).isZero();
@@ -177,15 +177,15 @@ class StreamFoldTest {
     }
 
     @Test
-    void erasedStreamIsDeletedOnceEveryPartitionHasFencedItsCopies() {
+    void purgedStreamIsDeletedOnceEveryPartitionHasFencedItsCopies() {
         place(LEASE_END);
         reference(1, 0, 1, 120);
         reference(2, 0, 2, 130);
-        erase(1, 0, 3, 200);
+        purge(1, 0, 3, 200);
         assertThat(dueAt(99_999)).as("the other owner").isNotEqualTo(Due.DELETE);
         release(2, 0, 4, 300);
         assertThat(dueAt(301)).as("retained for as-of reads").isNotEqualTo(Due.DELETE);
-        erase(2, 0, 5, 310);
+        purge(2, 0, 5, 310);
         HistoryTrimmed own = new HistoryTrimmed(0, 6, 0, 0, 2, 310);
         row = StreamFold.trimmed(row, Map.of(0, own), LIMITS);
         row =
@@ -249,18 +249,18 @@ class StreamFoldTest {
     }
 
     @Test
-    void tracksNodesOfItsChunks() {
-        NodeId a = new NodeId("a");
-        NodeId b = new NodeId("b");
+    void tracksDisksOfItsChunks() {
+        DiskId a = new DiskId("a");
+        DiskId b = new DiskId("b");
         row = StreamFold.heldBy(row, List.of(b, a, b));
-        assertThat(row.nodes()).containsExactly(a, b);
+        assertThat(row.disks()).containsExactly(a, b);
         assertThat(StreamFold.heldBy(row, List.of(a))).isSameAs(row);
         row = StreamFold.deletionPassEnded(row, false, 10, LIMITS);
-        assertThat(row.nodes()).as("no shards remain").isEmpty();
+        assertThat(row.disks()).as("no shards remain").isEmpty();
     }
 
     @Test
-    void deleteRetriesBackOffUntilNodeReturns() {
+    void deleteRetriesBackOffUntilDiskReturns() {
         GarbageLimits limits = GarbageLimits.DEFAULT;
         long hourMs = limits.resendAfterMs();
         place(LEASE_END);
@@ -272,7 +272,7 @@ class StreamFoldTest {
         }
         assertThat(StreamFold.chunkDeleted(row, nowMs - 5 * hourMs, limits).dueMs())
                 .isEqualTo(nowMs - 4 * hourMs);
-        row = StreamFold.nodeReturned(row, nowMs + 5);
+        row = StreamFold.diskReturned(row, nowMs + 5);
         assertThat(row.dueMs()).isEqualTo(nowMs + 5);
         row = StreamFold.deletionPassEnded(row, true, nowMs, limits);
         assertThat(row.dueMs()).isEqualTo(nowMs + hourMs);

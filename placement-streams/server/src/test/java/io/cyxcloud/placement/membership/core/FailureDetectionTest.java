@@ -2,17 +2,17 @@ package io.cyxcloud.placement.membership.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.MembershipCommand.ReportUnreachable;
-import io.cyxcloud.events.node.NodeEvent;
-import io.cyxcloud.events.node.NodeEvent.NodeDegraded;
-import io.cyxcloud.events.node.NodeEvent.NodeFailed;
-import io.cyxcloud.events.node.NodeEvent.NodeReturned;
-import io.cyxcloud.events.node.NodeEvent.NodeSuspected;
+import io.cyxcloud.events.disk.DiskEvent;
+import io.cyxcloud.events.disk.DiskEvent.DiskDegraded;
+import io.cyxcloud.events.disk.DiskEvent.DiskFailed;
+import io.cyxcloud.events.disk.DiskEvent.DiskReturned;
+import io.cyxcloud.events.disk.DiskEvent.DiskSuspected;
+import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.disk.MembershipCommand.ReportUnreachable;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskLocation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,9 +23,9 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests how quickly node problems are detected, and that harmless conditions are ignored. */
+/** Tests how quickly disk problems are detected, and that harmless conditions are ignored. */
 class FailureDetectionTest {
-    private static final int NODES = 14;
+    private static final int DISKS = 14;
     private static final long USUAL_US = 8_000;
     private static final long TICK_MS = 250;
 
@@ -36,19 +36,19 @@ class FailureDetectionTest {
     private final Map<String, Set<Integer>> unreachableByReporter = new HashMap<>();
     private MembershipDecider membership =
             new MembershipDecider(ClusterMap.EMPTY, MembershipLimits.DEFAULT, 1);
-    private IntFunction<NodeLocation> location = number -> new NodeLocation("dc" + number % 4, "r");
+    private IntFunction<DiskLocation> location = number -> new DiskLocation("dc" + number % 4, "r");
     private long heartbeatIntervalMs = 1_000;
     private long nowMs = 1_000_000;
 
-    private static NodeId id(int number) {
-        return new NodeId("n%02d".formatted(number));
+    private static DiskId id(int number) {
+        return new DiskId("n%02d".formatted(number));
     }
 
     private Heartbeat heartbeat(int number) {
         return new Heartbeat(
                 id(number),
                 location.apply(number),
-                new NodeEndpoint("localhost", 9000 + number),
+                new DiskEndpoint("localhost", 9000 + number),
                 1L << 40,
                 0,
                 0,
@@ -69,16 +69,16 @@ class FailureDetectionTest {
                 -1);
     }
 
-    private List<NodeEvent> run(long durationMs) {
-        List<NodeEvent> events = new ArrayList<>();
+    private List<DiskEvent> run(long durationMs) {
+        List<DiskEvent> events = new ArrayList<>();
         for (long endMs = nowMs + durationMs; nowMs < endMs; nowMs += TICK_MS) {
             if (nowMs % 1_000 == 0) {
-                unreachableByReporter.forEach((reporter, nodes) ->
-                        nodes.forEach(node ->
+                unreachableByReporter.forEach((reporter, disks) ->
+                        disks.forEach(disk ->
                                 membership.onReport(
-                                        new ReportUnreachable(id(node), reporter, nowMs), nowMs)));
+                                        new ReportUnreachable(id(disk), reporter, nowMs), nowMs)));
             }
-            IntStream.range(0, NODES)
+            IntStream.range(0, DISKS)
                     .filter(i ->
                             !silent.contains(i) && (nowMs + i * TICK_MS) % heartbeatIntervalMs == 0)
                     .forEach(i -> events.addAll(membership.onHeartbeat(heartbeat(i), nowMs)));
@@ -88,7 +88,7 @@ class FailureDetectionTest {
     }
 
     /** Runs until the first event of the given type and returns the elapsed time. */
-    private long msUntil(Class<? extends NodeEvent> type) {
+    private long msUntil(Class<? extends DiskEvent> type) {
         long beginMs = nowMs;
         while (run(TICK_MS).stream().noneMatch(type::isInstance)) {
             assertThat(nowMs - beginMs).as("until %s", type).isLessThan(60_000);
@@ -100,26 +100,26 @@ class FailureDetectionTest {
     void detectsSelfReportedProblemOnNextHeartbeat() {
         var _ = run(3_000);
         selfReportedReasons.put(3, "disk full: 0 bytes left");
-        assertThat(msUntil(NodeDegraded.class)).isLessThanOrEqualTo(1_000);
+        assertThat(msUntil(DiskDegraded.class)).isLessThanOrEqualTo(1_000);
     }
 
     @Test
-    void detectsSlowNodeWithinFiveSecondsAndRestoresItWhenFast() {
+    void detectsSlowDiskWithinFiveSecondsAndRestoresItWhenFast() {
         var _ = run(3_000);
         writeUs.put(3, 900_000L);
-        assertThat(msUntil(NodeDegraded.class)).isBetween(2_000L, 5_000L);
-        assertThat(membership.map().healthyCount()).isEqualTo(NODES - 1);
+        assertThat(msUntil(DiskDegraded.class)).isBetween(2_000L, 5_000L);
+        assertThat(membership.map().healthyCount()).isEqualTo(DISKS - 1);
         assertThat(run(10_000)).isEmpty();
         writeUs.put(3, USUAL_US);
-        assertThat(msUntil(NodeReturned.class)).isLessThanOrEqualTo(5_000);
+        assertThat(msUntil(DiskReturned.class)).isLessThanOrEqualTo(5_000);
     }
 
     @Test
-    void keepsASlowNodeThatWritesNeedToSurviveAnotherLoss() {
+    void keepsASlowDiskThatWritesNeedToSurviveAnotherLoss() {
         var _ = run(3_000);
         writeUs.put(3, 900_000L);
         for (int healthyCount : new int[] {12, 11}) {
-            IntStream.range(healthyCount, NODES)
+            IntStream.range(healthyCount, DISKS)
                     .forEach(i -> selfReportedReasons.put(i, "disk failed"));
             var _ = run(3_000);
             assertThat(run(20_000)).isEmpty();
@@ -129,22 +129,22 @@ class FailureDetectionTest {
 
     @Test
     void theDisksOfOneHostFailTogether() {
-        location = number -> new NodeLocation("dc", "r", "m" + number % 2, "");
+        location = number -> new DiskLocation("dc", "r", "m" + number % 2, "");
         var _ = run(3_000);
-        IntStream.range(0, NODES).filter(i -> i % 2 == 0).forEach(silent::add);
+        IntStream.range(0, DISKS).filter(i -> i % 2 == 0).forEach(silent::add);
         assertThat(run(20_000))
-                .filteredOn(NodeEvent.NodeFailed.class::isInstance)
+                .filteredOn(DiskEvent.DiskFailed.class::isInstance)
                 .hasSameSizeAs(silent);
     }
 
     @Test
-    void retriesIdleSlowNode() {
+    void retriesIdleSlowDisk() {
         var _ = run(3_000);
         writeUs.put(3, 900_000L);
-        assertThat(msUntil(NodeDegraded.class)).isLessThan(10_000);
+        assertThat(msUntil(DiskDegraded.class)).isLessThan(10_000);
         writeUs.put(3, 0L);
         assertThat(run(50_000)).isEmpty();
-        assertThat(msUntil(NodeReturned.class)).isLessThan(15_000);
+        assertThat(msUntil(DiskReturned.class)).isLessThan(15_000);
     }
 
     @Test
@@ -154,31 +154,31 @@ class FailureDetectionTest {
         assertThat(run(2_000)).isEmpty();
         writeUs.put(3, USUAL_US);
         assertThat(run(5_000)).isEmpty();
-        IntStream.range(0, NODES).forEach(i -> writeUs.put(i, 700_000L + i * 100_000L));
+        IntStream.range(0, DISKS).forEach(i -> writeUs.put(i, 700_000L + i * 100_000L));
         assertThat(run(20_000)).isEmpty();
     }
 
     @Test
-    void marksAtMostOneInEightNodesSlow() {
+    void marksAtMostOneInEightDisksSlow() {
         var _ = run(3_000);
         IntStream.range(0, 5).forEach(i -> writeUs.put(i, 900_000L));
         assertThat(run(20_000)).hasSizeLessThanOrEqualTo(1);
     }
 
     @Test
-    void detectsUnreachableNodeWithinFourSeconds() {
+    void detectsUnreachableDiskWithinFourSeconds() {
         var _ = run(3_000);
         unreachableByReporter.put("gateway 1", Set.of(3));
-        assertThat(msUntil(NodeDegraded.class)).isBetween(2_000L, 4_000L);
+        assertThat(msUntil(DiskDegraded.class)).isBetween(2_000L, 4_000L);
         unreachableByReporter.clear();
-        assertThat(msUntil(NodeReturned.class)).isLessThanOrEqualTo(6_000);
+        assertThat(msUntil(DiskReturned.class)).isLessThanOrEqualTo(6_000);
         unreachableByReporter.put("gateway 1", Set.of(3));
         unreachableByReporter.put("repair 2", Set.of(3));
-        assertThat(msUntil(NodeDegraded.class)).as("two reporters").isLessThanOrEqualTo(2_000);
+        assertThat(msUntil(DiskDegraded.class)).as("two reporters").isLessThanOrEqualTo(2_000);
     }
 
     @Test
-    void discardsReportsFromBeforeNodeRestart() {
+    void discardsReportsFromBeforeDiskRestart() {
         var _ = run(3_000);
         silent.add(3);
         unreachableByReporter.put("gateway 1", Set.of(3));
@@ -199,33 +199,33 @@ class FailureDetectionTest {
         assertThat(run(20_000))
                 .singleElement()
                 .isInstanceOfSatisfying(
-                        NodeDegraded.class,
+                        DiskDegraded.class,
                         degraded -> {
-                            assertThat(degraded.node()).isEqualTo(id(5));
+                            assertThat(degraded.disk()).isEqualTo(id(5));
                             assertThat(degraded.reason()).contains("gateway 2");
                         });
     }
 
     @Test
-    void failsSilentNodeInTenSecondsOrThreeWithFastProfile() {
+    void failsSilentDiskInTenSecondsOrThreeWithFastProfile() {
         var _ = run(3_000);
         silent.add(3);
-        assertThat(msUntil(NodeFailed.class)).isLessThan(10_000);
+        assertThat(msUntil(DiskFailed.class)).isLessThan(10_000);
 
         membership = new MembershipDecider(ClusterMap.EMPTY, MembershipLimits.FAST, 1);
         heartbeatIntervalMs = 250;
         silent.clear();
         var _ = run(3_000);
         silent.add(3);
-        assertThat(msUntil(NodeFailed.class)).isLessThan(3_000);
+        assertThat(msUntil(DiskFailed.class)).isLessThan(3_000);
         assertThat(run(500)).isEmpty();
         silent.clear();
-        assertThat(run(3_000)).singleElement().isInstanceOf(NodeReturned.class);
+        assertThat(run(3_000)).singleElement().isInstanceOf(DiskReturned.class);
         silent.add(4);
         assertThat(run(1_000)).as("a pause of a second").isEmpty();
         silent.clear();
-        assertThat(run(3_000)).doesNotHaveAnyElementsOfTypes(NodeSuspected.class);
+        assertThat(run(3_000)).doesNotHaveAnyElementsOfTypes(DiskSuspected.class);
         silent.addAll(Set.of(0, 1, 2, 3, 4));
-        assertThat(run(20_000)).as("many at once").doesNotHaveAnyElementsOfTypes(NodeFailed.class);
+        assertThat(run(20_000)).as("many at once").doesNotHaveAnyElementsOfTypes(DiskFailed.class);
     }
 }

@@ -2,18 +2,18 @@ package io.cyxcloud.placement.membership.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.NodeEvent;
-import io.cyxcloud.events.node.NodeEvent.NodeDegraded;
-import io.cyxcloud.events.node.NodeEvent.NodeFailed;
-import io.cyxcloud.events.node.NodeEvent.NodeJoined;
-import io.cyxcloud.events.node.NodeEvent.NodeReturned;
-import io.cyxcloud.events.node.NodeEvent.NodeSuspected;
+import io.cyxcloud.events.disk.DiskEvent;
+import io.cyxcloud.events.disk.DiskEvent.DiskDegraded;
+import io.cyxcloud.events.disk.DiskEvent.DiskFailed;
+import io.cyxcloud.events.disk.DiskEvent.DiskJoined;
+import io.cyxcloud.events.disk.DiskEvent.DiskReturned;
+import io.cyxcloud.events.disk.DiskEvent.DiskSuspected;
+import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeHealth;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskLocation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -25,14 +25,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MembershipDeciderTest {
-    private static final int NODES = 14;
+    private static final int DISKS = 14;
 
     private MembershipDecider membership =
             new MembershipDecider(ClusterMap.EMPTY, MembershipLimits.DEFAULT, 1);
     private long nowMs = 1_000_000;
 
-    private static NodeId id(int number) {
-        return new NodeId("n%02d".formatted(number));
+    private static DiskId id(int number) {
+        return new DiskId("n%02d".formatted(number));
     }
 
     private static Heartbeat heartbeat(int number, String degraded) {
@@ -42,8 +42,8 @@ class MembershipDeciderTest {
     private static Heartbeat heartbeat(int number, String degraded, int port, long startedMs) {
         return new Heartbeat(
                 id(number),
-                new NodeLocation("dc" + number % 4, "r" + number % 2),
-                new NodeEndpoint("localhost", port),
+                new DiskLocation("dc" + number % 4, "r" + number % 2),
+                new DiskEndpoint("localhost", port),
                 1L << 40,
                 0,
                 0,
@@ -64,11 +64,11 @@ class MembershipDeciderTest {
                 -1);
     }
 
-    /** Ticks every 250 ms. Live nodes send a heartbeat once per second. */
-    private List<NodeEvent> run(long durationMs, Predicate<Integer> isAlive) {
-        List<NodeEvent> events = new ArrayList<>();
+    /** Ticks every 250 ms. Live disks send a heartbeat once per second. */
+    private List<DiskEvent> run(long durationMs, Predicate<Integer> isAlive) {
+        List<DiskEvent> events = new ArrayList<>();
         for (long endMs = nowMs + durationMs; nowMs < endMs; nowMs += 250) {
-            IntStream.range(0, NODES)
+            IntStream.range(0, DISKS)
                     .filter(i -> nowMs % 1_000 == i % 4 * 250L)
                     .filter(isAlive::test)
                     .forEach(i -> events.addAll(membership.onHeartbeat(heartbeat(i, ""), nowMs)));
@@ -77,19 +77,19 @@ class MembershipDeciderTest {
         return events;
     }
 
-    private static Set<NodeId> nodes(List<NodeEvent> events, Class<? extends NodeEvent> type) {
+    private static Set<DiskId> disks(List<DiskEvent> events, Class<? extends DiskEvent> type) {
         return events.stream()
                 .filter(type::isInstance)
-                .map(NodeEvent::node)
+                .map(DiskEvent::disk)
                 .collect(Collectors.toSet());
     }
 
     @Test
-    void nodesJoinOnceAndEachEventAdvancesEpoch() {
-        List<NodeEvent> events = run(5_000, _ -> true);
-        assertThat(events).hasSize(NODES).allMatch(NodeJoined.class::isInstance);
-        assertThat(membership.map().epoch()).isEqualTo(NODES);
-        assertThat(membership.map().healthyCount()).isEqualTo(NODES);
+    void disksJoinOnceAndEachEventAdvancesEpoch() {
+        List<DiskEvent> events = run(5_000, _ -> true);
+        assertThat(events).hasSize(DISKS).allMatch(DiskJoined.class::isInstance);
+        assertThat(membership.map().epoch()).isEqualTo(DISKS);
+        assertThat(membership.map().healthyCount()).isEqualTo(DISKS);
     }
 
     @Test
@@ -97,11 +97,11 @@ class MembershipDeciderTest {
         var _ = run(3_000, _ -> true);
         assertThat(membership.onHeartbeat(heartbeat(3, "", 7, 6), nowMs))
                 .singleElement()
-                .isInstanceOf(NodeJoined.class);
+                .isInstanceOf(DiskJoined.class);
         var _ = run(20_000, _ -> true);
-        assertThat(membership.map().node(id(3)).orElseThrow().health())
-                .isEqualTo(NodeHealth.HEALTHY);
-        assertThat(membership.map().node(id(3)).orElseThrow().endpoint().port()).isEqualTo(9003);
+        assertThat(membership.map().disk(id(3)).orElseThrow().health())
+                .isEqualTo(DiskHealth.HEALTHY);
+        assertThat(membership.map().disk(id(3)).orElseThrow().endpoint().port()).isEqualTo(9003);
         assertThat(membership.onHeartbeat(heartbeat(3, "", 7, 4), nowMs)).isEmpty();
     }
 
@@ -121,77 +121,77 @@ class MembershipDeciderTest {
     }
 
     @Test
-    void aSilentNodeIsSuspectedThenFailedThenReturns() {
+    void aSilentDiskIsSuspectedThenFailedThenReturns() {
         var _ = run(3_000, _ -> true);
-        List<NodeEvent> silent = run(10_000, i -> i != 3);
+        List<DiskEvent> silent = run(10_000, i -> i != 3);
         assertThat(silent).hasSize(2);
-        assertThat(silent.get(0)).isInstanceOf(NodeSuspected.class);
+        assertThat(silent.get(0)).isInstanceOf(DiskSuspected.class);
         assertThat(silent.get(1))
                 .isInstanceOfSatisfying(
-                        NodeFailed.class, failed -> assertThat(failed.node()).isEqualTo(id(3)));
-        assertThat(membership.map().node(id(3)).orElseThrow().health())
-                .isEqualTo(NodeHealth.FAILED);
-        assertThat(run(1_000, _ -> true)).singleElement().isInstanceOf(NodeReturned.class);
-        assertThat(membership.map().healthyCount()).isEqualTo(NODES);
+                        DiskFailed.class, failed -> assertThat(failed.disk()).isEqualTo(id(3)));
+        assertThat(membership.map().disk(id(3)).orElseThrow().health())
+                .isEqualTo(DiskHealth.FAILED);
+        assertThat(run(1_000, _ -> true)).singleElement().isInstanceOf(DiskReturned.class);
+        assertThat(membership.map().healthyCount()).isEqualTo(DISKS);
     }
 
     @Test
     void fourOfFourteenFailButFiveAtOnceAreOnlySuspected() {
         var _ = run(3_000, _ -> true);
-        assertThat(nodes(run(10_000, i -> i >= 4), NodeFailed.class)).hasSize(4);
+        assertThat(disks(run(10_000, i -> i >= 4), DiskFailed.class)).hasSize(4);
         var _ = run(3_000, _ -> true);
-        List<NodeEvent> five = run(20_000, i -> i >= 5);
-        assertThat(nodes(five, NodeSuspected.class)).hasSize(5);
-        assertThat(nodes(five, NodeFailed.class)).isEmpty();
+        List<DiskEvent> five = run(20_000, i -> i >= 5);
+        assertThat(disks(five, DiskSuspected.class)).hasSize(5);
+        assertThat(disks(five, DiskFailed.class)).isEmpty();
         assertThat(membership.deferredFailureCount()).isEqualTo(5);
         assertThat(membership.map().healthyCount()).isEqualTo(9);
-        assertThat(nodes(run(2_000, i -> i != 0), NodeReturned.class)).hasSize(4);
-        assertThat(nodes(run(1_000, i -> i != 0), NodeFailed.class))
-                .as("the last silent node is still within its grace period")
+        assertThat(disks(run(2_000, i -> i != 0), DiskReturned.class)).hasSize(4);
+        assertThat(disks(run(1_000, i -> i != 0), DiskFailed.class))
+                .as("the last silent disk is still within its grace period")
                 .isEmpty();
     }
 
     @Test
     void gradualDatacenterOutageCountsAsMassSilence() {
         var _ = run(3_000, _ -> true);
-        List<NodeEvent> events = new ArrayList<>();
+        List<DiskEvent> events = new ArrayList<>();
         for (int gone = 1; gone <= 5; gone++) {
             int lost = gone;
             events.addAll(run(1_000, i -> i >= lost));
         }
         events.addAll(run(20_000, i -> i >= 5));
-        assertThat(nodes(events, NodeSuspected.class)).hasSize(5);
-        assertThat(nodes(events, NodeFailed.class)).isEmpty();
+        assertThat(disks(events, DiskSuspected.class)).hasSize(5);
+        assertThat(disks(events, DiskFailed.class)).isEmpty();
     }
 
     @Test
-    void doesNotFailLastNodesToReturnFromMassSilence() {
+    void doesNotFailLastDisksToReturnFromMassSilence() {
         var _ = run(3_000, _ -> true);
-        assertThat(nodes(run(20_000, i -> i >= 6), NodeFailed.class)).isEmpty();
-        List<NodeEvent> returning = new ArrayList<>(run(1_000, i -> i >= 3));
+        assertThat(disks(run(20_000, i -> i >= 6), DiskFailed.class)).isEmpty();
+        List<DiskEvent> returning = new ArrayList<>(run(1_000, i -> i >= 3));
         returning.addAll(run(1_000, i -> i >= 1));
         returning.addAll(run(1_000, _ -> true));
-        assertThat(nodes(returning, NodeFailed.class)).isEmpty();
-        assertThat(nodes(returning, NodeReturned.class)).hasSize(6);
+        assertThat(disks(returning, DiskFailed.class)).isEmpty();
+        assertThat(disks(returning, DiskReturned.class)).hasSize(6);
     }
 
     @Test
-    void failsNodeThatStaysSilentAfterMassSilence() {
+    void failsDiskThatStaysSilentAfterMassSilence() {
         var _ = run(3_000, _ -> true);
-        assertThat(nodes(run(20_000, i -> i >= 6), NodeFailed.class)).isEmpty();
-        assertThat(nodes(run(3_000, i -> i != 0), NodeFailed.class)).isEmpty();
-        assertThat(nodes(run(3_000, i -> i != 0), NodeFailed.class)).containsExactly(id(0));
+        assertThat(disks(run(20_000, i -> i >= 6), DiskFailed.class)).isEmpty();
+        assertThat(disks(run(3_000, i -> i != 0), DiskFailed.class)).isEmpty();
+        assertThat(disks(run(3_000, i -> i != 0), DiskFailed.class)).containsExactly(id(0));
     }
 
     @Test
-    void treatsSilenceOfAllNodesAsOwnIsolation() {
+    void treatsSilenceOfAllDisksAsOwnIsolation() {
         var _ = run(3_000, _ -> true);
         assertThat(run(20_000, _ -> false)).as("broker failover of 20 s").isEmpty();
         assertThat(run(10_000, _ -> true)).isEmpty();
     }
 
     @Test
-    void doesNotSuspectNodesAfterOwnPause() {
+    void doesNotSuspectDisksAfterOwnPause() {
         var _ = run(3_000, _ -> true);
         nowMs += 30_000;
         assertThat(run(10_000, _ -> true)).isEmpty();
@@ -199,35 +199,35 @@ class MembershipDeciderTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1_100, 2_500, 6_000})
-    void failsDeadNodeWithinThirtySecondsDespiteRepeatedPauses(long pauseMs) {
+    void failsDeadDiskWithinThirtySecondsDespiteRepeatedPauses(long pauseMs) {
         var _ = run(3_000, _ -> true);
-        List<NodeEvent> events = new ArrayList<>();
+        List<DiskEvent> events = new ArrayList<>();
         for (long endMs = nowMs + 30_000; nowMs + pauseMs <= endMs; ) {
             nowMs += pauseMs;
-            for (int live = 1; live < NODES; live++) {
+            for (int live = 1; live < DISKS; live++) {
                 events.addAll(membership.onHeartbeat(heartbeat(live, ""), nowMs));
                 events.addAll(membership.tick(nowMs));
             }
         }
-        assertThat(nodes(events, NodeSuspected.class)).containsExactly(id(0));
-        assertThat(nodes(events, NodeFailed.class)).containsExactly(id(0));
+        assertThat(disks(events, DiskSuspected.class)).containsExactly(id(0));
+        assertThat(disks(events, DiskFailed.class)).containsExactly(id(0));
     }
 
     @Test
-    void aDeadNodeFailsAlthoughTheTaskIsRecreatedRepeatedly() {
+    void aDeadDiskFailsAlthoughTheTaskIsRecreatedRepeatedly() {
         var _ = run(3_000, _ -> true);
         ListeningClock listening = new ListeningClock();
-        List<NodeEvent> events = new ArrayList<>();
+        List<DiskEvent> events = new ArrayList<>();
         for (int task = 0; task < 8; task++) {
             membership =
                     new MembershipDecider(membership.map(), MembershipLimits.DEFAULT, 1, listening);
             nowMs += 10_000;
             events.addAll(run(3_000, i -> i != 3));
         }
-        assertThat(nodes(events, NodeSuspected.class)).containsExactly(id(3));
-        assertThat(nodes(events, NodeFailed.class)).containsExactly(id(3));
+        assertThat(disks(events, DiskSuspected.class)).containsExactly(id(3));
+        assertThat(disks(events, DiskFailed.class)).containsExactly(id(3));
 
-        // The node returns while another instance has the task.
+        // The disk returns while another instance has the task.
         membership = new MembershipDecider(membership.map(), MembershipLimits.DEFAULT, 1);
         var _ = run(3_000, _ -> true);
         membership =
@@ -240,29 +240,29 @@ class MembershipDeciderTest {
         var _ = run(3_000, _ -> true);
         membership = new MembershipDecider(membership.map(), MembershipLimits.DEFAULT, 1);
         nowMs += 60_000;
-        List<NodeEvent> events = run(20_000, i -> i != 3);
-        assertThat(nodes(events, NodeSuspected.class)).containsExactly(id(3));
-        assertThat(nodes(events, NodeFailed.class)).containsExactly(id(3));
+        List<DiskEvent> events = run(20_000, i -> i != 3);
+        assertThat(disks(events, DiskSuspected.class)).containsExactly(id(3));
+        assertThat(disks(events, DiskFailed.class)).containsExactly(id(3));
     }
 
     @Test
-    void nodeWithDiskErrorsDegradesAndRecovers() {
+    void diskWithIoErrorsDegradesAndRecovers() {
         var _ = run(1_000, _ -> true);
         assertThat(membership.onHeartbeat(heartbeat(3, "read errors"), nowMs))
-                .containsExactly(new NodeDegraded(id(3), "read errors", nowMs, false));
+                .containsExactly(new DiskDegraded(id(3), "read errors", nowMs, false));
         assertThat(membership.onHeartbeat(heartbeat(3, "read errors"), nowMs)).isEmpty();
         assertThat(membership.onHeartbeat(heartbeat(3, ""), nowMs))
-                .containsExactly(new NodeReturned(id(3), nowMs));
+                .containsExactly(new DiskReturned(id(3), nowMs));
     }
 
     @Test
     void theMapIsTheFoldOfTheEvents() {
-        List<NodeEvent> events = new ArrayList<>(run(3_000, _ -> true));
+        List<DiskEvent> events = new ArrayList<>(run(3_000, _ -> true));
         events.addAll(run(10_000, i -> i % 5 != 0));
         events.addAll(run(3_000, _ -> true));
         ClusterMap folded = ClusterMap.EMPTY;
-        for (NodeEvent event : events) {
-            folded = NodeFold.apply(folded, event);
+        for (DiskEvent event : events) {
+            folded = DiskFold.apply(folded, event);
         }
         assertThat(folded).isEqualTo(membership.map());
     }

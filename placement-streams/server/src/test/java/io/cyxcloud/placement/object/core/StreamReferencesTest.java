@@ -12,7 +12,7 @@ import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.object.PartReference;
 import io.cyxcloud.events.object.UploadPart;
@@ -145,18 +145,18 @@ class StreamReferencesTest {
     }
 
     /**
-     * An overwritten stream is retained for as-of reads, so the erasure releases it again,
+     * An overwritten stream is retained for as-of reads, so the purge releases it again,
      * permanently.
      */
     @Test
-    void erasureReleasesStreamsImmediately() {
+    void purgeReleasesStreamsImmediately() {
         var _ = commit(1);
         ObjectRow past = requireNonNull(state.row());
         var _ = commit(2);
         state = state.withHistory(new KeyHistory(List.of(past, past), Set.of(), 0));
         assertThat(
                         when(
-                                new EraseObject(
+                                new PurgeObject(
                                         Given.command(3),
                                         Given.BUCKET,
                                         "k",
@@ -195,7 +195,7 @@ class StreamReferencesTest {
     }
 
     @Test
-    void erasureReleasesDiscardedStreamsUnlessAnotherVersionUsesThem() {
+    void purgeReleasesDiscardedStreamsUnlessAnotherVersionUsesThem() {
         start();
         var _ = part(1, 11);
         var _ = complete(Given.part(1, 11, PART_BYTES));
@@ -212,7 +212,7 @@ class StreamReferencesTest {
 
         assertThat(
                         when(
-                                new EraseObject(
+                                new PurgeObject(
                                         Given.command(3),
                                         Given.BUCKET,
                                         "k",

@@ -188,7 +188,7 @@ class LiveStoresTest {
         write("a", "1");
         slot.close(store);
         changelog.truncate();
-        changelog.setNodesDown(true);
+        changelog.setDisksDown(true);
         open();
 
         assertThat(rows()).isEqualTo(Map.of("a", "1"));
@@ -202,7 +202,7 @@ class LiveStoresTest {
         changelog.truncate();
         changelog.append("b", "2");
         changelog.checkpoint(true);
-        changelog.setNodesDown(true);
+        changelog.setDisksDown(true);
         awaitCondition(() -> {
             assertThat(slot.tryOpen("0_0", Duration.ofMillis(10))).isEmpty();
             return stores.delay().isPresent();
@@ -212,7 +212,7 @@ class LiveStoresTest {
         assertThat(retry.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(stores.delay()).as("a retry does not wait for the preparation").isPresent();
 
-        changelog.setNodesDown(false);
+        changelog.setDisksDown(false);
         assertThat(open()).isEqualTo(1);
         assertThat(rows()).isEqualTo(Map.of("a", "1", "b", "2"));
         assertThat(stores.delay()).isEmpty();
@@ -228,7 +228,7 @@ class LiveStoresTest {
 
         slot.close(store);
         stores.deleteAll();
-        changelog.setNodesDown(true);
+        changelog.setDisksDown(true);
         assertThat(open()).isEqualTo(1);
         assertThat(rows()).isEqualTo(Map.of("a", "1"));
     }

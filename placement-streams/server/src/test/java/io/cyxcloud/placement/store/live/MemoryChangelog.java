@@ -21,7 +21,7 @@ final class MemoryChangelog implements Changelogs, CheckpointSource {
     private String topicId = "first";
     private long start;
     private long end;
-    private boolean nodesDown;
+    private boolean disksDown;
     private long deposedEnd = Long.MAX_VALUE;
 
     /** Appends a record that counts as committed, and returns it. */
@@ -89,13 +89,13 @@ final class MemoryChangelog implements Changelogs, CheckpointSource {
         deposedEnd = end;
     }
 
-    synchronized void setNodesDown(boolean down) {
-        nodesDown = down;
+    synchronized void setDisksDown(boolean down) {
+        disksDown = down;
     }
 
     @Override
     public synchronized List<Image> images(String store, int partition) throws IOException {
-        if (nodesDown) {
+        if (disksDown) {
             throw new IOException("the disks are down");
         }
         return List.copyOf(images);

@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 
 /**
  * Sanitizes a request's path and query for logging, so that a logged request cannot be replayed and
- * the log holds nothing that an erasure must remove.
+ * the log holds nothing that a purge must remove.
  */
 public final class RequestTarget {
     private static final int CHARS_MAX = 1_024;

@@ -76,7 +76,7 @@ class BuiltInPoliciesTest {
 
     @Test
     void onlyTheAdministratorOfAllBucketsManagesTheCluster() {
-        for (String action : List.of("admin:drainnode", "iam:createuser")) {
+        for (String action : List.of("admin:draindisk", "iam:createuser")) {
             assertThat(verdict("administrator", action, "*")).isEqualTo(Verdict.ALLOWED);
             assertThat(verdict("administrator:photos diagnostics", action, "*"))
                     .isEqualTo(Verdict.NO_MATCH);

@@ -1,0 +1,160 @@
+package io.cyxcloud.admin.purge;
+
+import io.cyxcloud.admin.api.AdminCluster;
+import io.cyxcloud.admin.api.AdminException;
+import io.cyxcloud.admin.api.Caller;
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.api.Route;
+import io.cyxcloud.admin.bucket.BucketRoutes;
+import io.cyxcloud.admin.bucket.S3Permissions;
+import io.cyxcloud.backup.purge.core.InstanceNames;
+import io.cyxcloud.backup.purge.core.PendingPurges;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
+import io.cyxcloud.events.purge.PurgeEvent.InstanceForgotten;
+import io.cyxcloud.events.purge.PurgeEvent.InstanceReported;
+import io.cyxcloud.events.purge.PurgeEvent.PurgeRequested;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.ObjectName;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.jobs.migration.Migration;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindPurges;
+import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.PurgeRow;
+import io.cyxcloud.s3.policy.core.Action;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+
+/** Implements the endpoints for purges. */
+public final class PurgeRoutes {
+    private final AdminCluster cluster;
+
+    private PurgeRoutes(AdminCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    public static List<Route<?, ?>> of(AdminCluster cluster) {
+        PurgeRoutes routes = new PurgeRoutes(cluster);
+        return List.of(
+                new Route<>(
+                        PurgeApi.OBJECT,
+                        request -> BucketRoutes.objectArn(request.bucket(), request.key()),
+                        routes::purge),
+                Route.of(PurgeApi.LIST, (_, _) -> routes.list()),
+                Route.of(PurgeApi.COMPLETION, (_, ticket) -> routes.progress().completion(ticket)),
+                Route.of(PurgeApi.COPIES, (_, _) -> routes.progress().copies(null)),
+                Route.of(
+                        PurgeApi.COMPLETE,
+                        (caller, _) -> {
+                            routes.progress().append(new PurgeRequested(caller.name()));
+                            return None.VALUE;
+                        }),
+                Route.of(PurgeApi.FORGET, (_, instance) -> routes.forget(instance.name())));
+    }
+
+    private PurgeProgress progress() throws IOException, InterruptedException {
+        return cluster.shared(
+                PurgeProgress.class,
+                () -> new PurgeProgress(cluster.config(), cluster.context()));
+    }
+
+    private CopyReport purge(Caller caller, PurgeApi.Request request)
+            throws IOException, InterruptedException {
+        VersionName version = BucketRoutes.version(request.versionId());
+        S3Permissions permissions = S3Permissions.of(cluster, caller, request.bucket());
+        if (request.bypassGovernance()
+                && caller.origin() != Caller.Origin.CERTIFICATE
+                && !permissions.allows(Action.BYPASS_GOVERNANCE_RETENTION, request.key())) {
+            throw caller.denial(
+                    "s3:BypassGovernanceRetention",
+                    BucketRoutes.objectArn(request.bucket(), request.key()));
+        }
+        if (request.purgeNow()) {
+            caller.require(PurgeApi.COMPLETE.action(), "*");
+        }
+        BucketRow bucket = permissions.bucket();
+        Migration.requireDetached(cluster.metadata(), bucket.name());
+        String by = caller.requester(request.by());
+        PurgeObject command =
+                new PurgeObject(
+                        new CommandId(UUID.randomUUID()),
+                        bucket.bucket(),
+                        request.key(),
+                        version,
+                        by,
+                        request.bypassGovernance(),
+                        caller.requestOrigin(bucket.name()));
+        if (cluster.metadata().pinnedTo(bucket).execute(command)
+                instanceof ObjectRejected rejected) {
+            throw AdminException.conflict(
+                    "nothing was purged: %s: %s%s"
+                            .formatted(rejected.reason(), rejected.detail(), advice(rejected)));
+        }
+        if (request.purgeNow()) {
+            progress().append(new PurgeRequested(by));
+        }
+        CopyReport copies =
+                progress()
+                        .copies(new ObjectName(bucket.bucket(), request.key()))
+                        .withRelatives(cluster.metadata(), bucket);
+        return caller.isAllowed(PurgeApi.COPIES.action(), "*")
+                ? copies
+                : copies.limitedTo(bucket.name());
+    }
+
+    private static String advice(ObjectRejected rejected) {
+        return rejected.reason() == Rejection.NO_SUCH_KEY
+                        || rejected.reason() == Rejection.NO_SUCH_VERSION
+                ? ". If it has left the history window, 'cyxcloud purges --now --wait' removes what remains"
+                : "";
+    }
+
+    private PurgeApi.PendingList list() throws IOException, InterruptedException {
+        PurgeProgress purges = progress();
+        List<PurgesResponse> partitions = purges.pending(FindPurges.COUNT_MAX);
+        PendingPurges summary = purges.summary(partitions, purges.state());
+        List<PurgeRow> rows =
+                partitions.stream()
+                        .flatMap(one -> one.oldest().stream())
+                        .sorted(Comparator.comparingLong(PurgeRow::atMs))
+                        .toList();
+        Map<BucketId, String> names =
+                CopyReport.bucketNames(cluster.metadata(), rows.stream().map(PurgeRow::bucket));
+        List<PurgeApi.Pending> oldest = new ArrayList<>();
+        for (PurgeRow row : rows) {
+            String bucket = Objects.requireNonNull(names.get(row.bucket()));
+            oldest.add(new PurgeApi.Pending(row.atMs(), bucket, row.key(), row.requestedBy()));
+        }
+        return new PurgeApi.PendingList(
+                summary.count(),
+                summary.count() == 0 ? summary.waitingFor() : summary.cause(),
+                oldest);
+    }
+
+    private None forget(String name) throws IOException, InterruptedException {
+        PurgeProgress purges = progress();
+        List<String> known =
+                purges.state().instances().stream().map(InstanceReported::name).sorted().toList();
+        List<String> chosen =
+                known.stream()
+                        .filter(one -> one.equals(name) || InstanceNames.shown(one).equals(name))
+                        .toList();
+        if (chosen.isEmpty()) {
+            throw AdminException.notFound(
+                    "no metadata instance is named %s: expected one of %s"
+                            .formatted(name, known.stream().map(InstanceNames::shown).toList()));
+        }
+        for (String instance : chosen) {
+            purges.append(new InstanceForgotten(instance));
+        }
+        return None.VALUE;
+    }
+}

@@ -1,0 +1,5 @@
+/** Commands that run and administer disks. */
+@NullMarked
+package io.cyxcloud.cli.disks;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,228 @@
+package io.cyxcloud.placement.object;
+
+import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
+
+import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
+import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectEvent.ObjectPurged;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Clone;
+import io.cyxcloud.events.value.ObjectName;
+import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.object.CloneTables.Entry;
+import io.cyxcloud.placement.object.CloneTables.Located;
+import io.cyxcloud.placement.object.core.CloneDecider;
+import io.cyxcloud.placement.object.core.ObjectState;
+import io.cyxcloud.placement.object.core.PurgeDecider;
+import io.cyxcloud.placement.object.core.SharedObjects;
+import io.cyxcloud.placement.row.CloneBaseRow;
+import io.cyxcloud.placement.row.RemovedRow;
+import io.cyxcloud.placement.row.RetainedRow;
+import io.cyxcloud.placement.runtime.core.Decision;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Extends one purge to the bucket's snapshots. A fork is another bucket, so it keeps its object
+ * as a copy does.
+ */
+final class ClonePurge {
+    /** Bounds the references that one command gives to forks. */
+    private static final long REFERENCES_MAX = 500_000;
+
+    private final ObjectTables tables;
+    private final CloneTables clones;
+    private final PurgeObject purge;
+    private final Set<VersionId> purgedIds = new HashSet<>();
+    private final Set<String> purgedDataKeys = new HashSet<>();
+    private final boolean purgesCurrent;
+    private final boolean sparesRestored;
+
+    /** Takes the events of the purge in the bucket itself, and the state before them. */
+    ClonePurge(
+            ObjectTables tables, PurgeObject purge, ObjectState before, List<ObjectEvent> events) {
+        this.tables = tables;
+        this.clones = tables.clones();
+        this.purge = purge;
+        for (ObjectEvent event : events) {
+            if (event instanceof ObjectPurged purged) {
+                purgedIds.addAll(purged.versions());
+            }
+        }
+        List<ObjectRow> own =
+                Stream.concat(
+                                before.versions().stream(),
+                                Stream.concat(
+                                        before.history().rows().stream(),
+                                        before.history().removed().stream().map(RemovedRow::row)))
+                        .filter(ObjectRow.class::isInstance)
+                        .map(ObjectRow.class::cast)
+                        .toList();
+        List<ObjectRow> named =
+                Stream.concat(
+                                own.stream().filter(row -> purgedIds.contains(row.id())),
+                                entries().stream()
+                                        .map(entry ->
+                                                Objects.requireNonNull(clones.retained(entry))
+                                                        .row()))
+                        .toList();
+        named.stream().flatMap(ClonePurge::dataKeys).forEach(purgedDataKeys::add);
+        this.sparesRestored =
+                own.stream()
+                        .filter(row -> !purgedIds.contains(row.id()))
+                        .flatMap(ClonePurge::dataKeys)
+                        .anyMatch(purgedDataKeys::contains);
+        this.purgesCurrent = before.row() != null && purgedIds.contains(before.row().id());
+    }
+
+    /**
+     * Rejects the purge if a locked snapshot has the object, and accepts it if only clones do.
+     */
+    Decision<ObjectEvent, ObjectReply> amend(
+            Decision<ObjectEvent, ObjectReply> decision, long expiryMs) {
+        if (decision.reply() instanceof ObjectRejected rejected
+                && rejected.reason() != Rejection.NO_SUCH_KEY
+                && rejected.reason() != Rejection.NO_SUCH_VERSION) {
+            return decision;
+        }
+        List<Entry> entries = entries();
+        List<Clone> readers =
+                new ArrayList<>(
+                        purgesCurrent
+                                ? clones.readersOfCurrent(purge.bucket(), purge.key())
+                                : List.of());
+        entries.forEach(entry -> readers.addAll(clones.readers(entry)));
+        for (Clone reader : readers) {
+            if (reader.lockedUntilMs() > expiryMs) {
+                return CloneDecider.locked(reader);
+            }
+        }
+        if (sparesRestored) {
+            return rejected(
+                    Rejection.INVALID_ARGUMENT,
+                    "another version has the same data because a snapshot was restored: purge all versions of the key");
+        }
+        if (readers.stream().filter(one -> !one.id().isSnapshot()).count() * purgedDataKeys.size()
+                > REFERENCES_MAX) {
+            return rejected(
+                    Rejection.INVALID_ARGUMENT,
+                    "too many forks share the parts of this object: purge it in some of them first");
+        }
+        PurgeObject hidden = inHiddenBucket(purge.bucket());
+        if (!decision.events().isEmpty()
+                || (entries.isEmpty()
+                        && PurgeDecider.purgeRetained(
+                                        tables.load(hidden), hidden, Set.of(), expiryMs)
+                                .isEmpty())) {
+            return decision;
+        }
+        return entries.isEmpty() && purge.version() != null
+                ? rejected(
+                        Rejection.INVALID_ARGUMENT,
+                        "the version is unknown, but a deleted snapshot may have had it: purge all versions of the key, or trim the history")
+                : Decision.of(
+                        new ObjectAccepted(purge.version(), false),
+                        new ObjectPurged(
+                                purge.bucket(),
+                                purge.key(),
+                                List.of(),
+                                purge.requestedBy(),
+                                expiryMs,
+                                purge.origin()));
+    }
+
+    /** Purges the retained objects, including one that this command has retained. */
+    void apply(CopyOnWrite sharing) {
+        for (Entry entry : entries()) {
+            clones.readers(entry).stream()
+                    .filter(one -> !one.id().isSnapshot())
+                    .forEach(fork -> sharing.inherit(fork.id(), purge.key()));
+        }
+        Set<VersionId> named = new LinkedHashSet<>();
+        for (Entry entry : entries()) {
+            RetainedRow object = Objects.requireNonNull(entry.object());
+            var removed = new StoredSize(-1, -object.sizeBytes());
+            clones.readers(entry)
+                    .forEach(snapshot -> tables.sizes().add(snapshot.id(), removed, removed));
+            clones.write(entry, entry.with(null));
+            named.add(object.id());
+        }
+        CommandEffects effects = sharing.effects();
+        purgeRetained(purge.bucket(), named, effects);
+        // An ancestor may have retained the object for this fork alone.
+        for (CloneBaseRow base = clones.base(purge.bucket());
+                base != null;
+                base = clones.base(base.source())) {
+            purgeRetained(base.source(), Set.of(), effects);
+        }
+        var name = new ObjectName(purge.bucket(), purge.key());
+        effects.streamEvents()
+                .replaceAll(event ->
+                        event instanceof StreamReleased released && released.purged()
+                                ? released.withObject(name)
+                                : event);
+    }
+
+    private void purgeRetained(BucketId source, Set<VersionId> named, CommandEffects effects) {
+        PurgeObject hidden = inHiddenBucket(source);
+        ObjectState state = tables.load(hidden);
+        effects.apply(
+                hidden,
+                state,
+                PurgeDecider.purgeRetained(state, hidden, named, effects.at().logMs()));
+    }
+
+    private PurgeObject inHiddenBucket(BucketId source) {
+        return new PurgeObject(
+                purge.commandId(),
+                source.retained(),
+                purge.key(),
+                null,
+                purge.requestedBy(),
+                false,
+                RequestOrigin.CLONES);
+    }
+
+    private List<Entry> entries() {
+        return clones.entries(purge.bucket(), purge.key()).stream().filter(this::isPurged).toList();
+    }
+
+    private boolean isPurged(Entry entry) {
+        RetainedRow object = entry.object();
+        Located stored = clones.retained(entry);
+        VersionName name = purge.version();
+        return object != null
+                && stored != null
+                && (name == null
+                        || name.equals(object.name())
+                        || name.equals(object.origin())
+                        || purgedIds.contains(object.origin().id())
+                        || dataKeys(stored.row()).anyMatch(purgedDataKeys::contains));
+    }
+
+    /**
+     * Identifies the uses of data keys. A copy is purged on its own, although it has the same keys.
+     */
+    private static Stream<String> dataKeys(ObjectRow row) {
+        ObjectBody body = SharedObjects.shared(row.version().body());
+        return body instanceof ObjectBody.Streamed streamed
+                ? streamed.streams().stream()
+                        .map(one -> one.key().noncePrefix().toHex() + " " + one.copyId())
+                : body.dataKeys().stream().map(key -> key.noncePrefix().toHex());
+    }
+}

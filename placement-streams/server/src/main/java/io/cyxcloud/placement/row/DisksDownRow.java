@@ -1,0 +1,20 @@
+package io.cyxcloud.placement.row;
+
+import io.cyxcloud.events.value.DiskId;
+import java.util.List;
+
+/**
+ * A chunk partition's latest view of the unavailable and draining disks.
+ *
+ * @param epoch cluster map epoch of this view; 0 before the first update
+ * @param disks failed and offline disks, sorted
+ * @param draining draining disks, sorted
+ */
+public record DisksDownRow(long epoch, List<DiskId> disks, List<DiskId> draining) {
+    public static final DisksDownRow NONE = new DisksDownRow(0, List.of(), List.of());
+
+    public DisksDownRow {
+        disks = List.copyOf(disks);
+        draining = List.copyOf(draining);
+    }
+}
