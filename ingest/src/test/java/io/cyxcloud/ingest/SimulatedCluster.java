@@ -53,8 +53,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates in-memory disks with injectable faults, the event log, and the chunk directory
- * derived from it.
+ * Simulates in-memory disks with injectable faults, the event log, and the chunk directory derived
+ * from it.
  */
 final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirectory, AutoCloseable {
     /** A fault injected into a disk. */

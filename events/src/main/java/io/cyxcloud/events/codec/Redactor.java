@@ -18,8 +18,8 @@ import org.apache.kafka.common.header.Headers;
 
 /**
  * Removes content, keys, secrets and user-supplied attributes from the records of one topic, so
- * that the archive can outlive a purge. The property {@value #PROPERTY} of a schema field
- * selects its {@link Treatment}. The result is a valid record of the same schema. Thread-safe.
+ * that the archive can outlive a purge. The property {@value #PROPERTY} of a schema field selects
+ * its {@link Treatment}. The result is a valid record of the same schema. Thread-safe.
  */
 public final class Redactor<T> {
     /** The header, without a value, of a record from which something was removed. */

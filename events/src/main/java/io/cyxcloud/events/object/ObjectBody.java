@@ -127,9 +127,9 @@ public sealed interface ObjectBody {
     }
 
     /**
-     * Content stored as streams on disks: one stream for a simple PUT, or one per part for
-     * a multipart upload. A copy has slices of the streams of its source, and a copied part can
-     * have several.
+     * Content stored as streams on disks: one stream for a simple PUT, or one per part for a
+     * multipart upload. A copy has slices of the streams of its source, and a copied part can have
+     * several.
      */
     record Streamed(List<StreamManifest> streams) implements ObjectBody {
         public Streamed {

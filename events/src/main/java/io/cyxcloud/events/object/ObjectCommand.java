@@ -680,8 +680,8 @@ public sealed interface ObjectCommand {
     record ConfirmTime(CommandId commandId, long timeMs) implements ObjectCommand {}
 
     /**
-     * A step of the purge pass that completes purges. The partition drops expired history, and emits
-     * {@code HistoryTrimmed} and its watermark. No readable history is lost.
+     * A step of the purge pass that completes purges. The partition drops expired history, and
+     * emits {@code HistoryTrimmed} and its watermark. No readable history is lost.
      *
      * @param backedUpMs log time up to which the backup has all relocations, Unix ms; 0 if unknown
      * @param purgedOffset the purges up to this offset are complete; -1 for none

@@ -1,8 +1,8 @@
 package io.cyxcloud.events.purge;
 
 /**
- * Events of {@code cyx.purges}. They coordinate purge passes; the pending purges themselves are rows
- * of the object partitions.
+ * Events of {@code cyx.purges}. They coordinate purge passes; the pending purges themselves are
+ * rows of the object partitions.
  */
 public sealed interface PurgeEvent {
     /** An operator wants a purge to begin now. */

@@ -10,9 +10,9 @@ import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The data path's interface to the disks. Every future completes within the transport's
- * timeouts and fails with a {@link io.cyxcloud.shardstore.protocol.ShardException}. Asynchronous
- * and thread-safe.
+ * The data path's interface to the disks. Every future completes within the transport's timeouts
+ * and fails with a {@link io.cyxcloud.shardstore.protocol.ShardException}. Asynchronous and
+ * thread-safe.
  */
 public interface ShardTransport {
     /**

@@ -41,7 +41,8 @@ record WriterDependencies(
             return known;
         }
         long bytesMax = config.bytesInFlightMax() / BACKLOG_BUDGET_DIVISOR;
-        long silenceMsMax = disk.location().machine().isEmpty() ? Long.MAX_VALUE : HOST_SILENCE_MS_MAX;
+        long silenceMsMax =
+                disk.location().machine().isEmpty() ? Long.MAX_VALUE : HOST_SILENCE_MS_MAX;
         return backlogs.computeIfAbsent(
                 disk.id(), _ -> new DiskBacklog(bytesMax, config.stallGraceMs(), silenceMsMax));
     }

@@ -82,8 +82,7 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
     }
 
     /**
-     * Adds the buckets that a purge does not reach. Their small objects are not among the
-     * copies.
+     * Adds the buckets that a purge does not reach. Their small objects are not among the copies.
      */
     CopyReport withRelatives(Metadata metadata, BucketRow bucket) {
         Stream<String> family =

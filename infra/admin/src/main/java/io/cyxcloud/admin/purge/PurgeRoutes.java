@@ -62,8 +62,7 @@ public final class PurgeRoutes {
 
     private PurgeProgress progress() throws IOException, InterruptedException {
         return cluster.shared(
-                PurgeProgress.class,
-                () -> new PurgeProgress(cluster.config(), cluster.context()));
+                PurgeProgress.class, () -> new PurgeProgress(cluster.config(), cluster.context()));
     }
 
     private CopyReport purge(Caller caller, PurgeApi.Request request)

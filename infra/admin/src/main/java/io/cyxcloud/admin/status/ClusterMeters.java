@@ -45,10 +45,7 @@ public final class ClusterMeters {
         gauge(
                 group,
                 Metric.CLUSTER_PURGES_PENDING,
-                status ->
-                        status.purges() == null
-                                ? Double.NaN
-                                : (double) status.purges().count());
+                status -> status.purges() == null ? Double.NaN : (double) status.purges().count());
         gauge(
                 group,
                 Metric.CLUSTER_PURGE_AGE_SECONDS,

@@ -37,7 +37,6 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.machine.log.BrokerDisks;
 import io.cyxcloud.placement.api.query.ChunkCount;
-import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.query.ObjectCount;
 import io.cyxcloud.placement.client.PurgeClient;
 import io.cyxcloud.placement.client.StateCounts;

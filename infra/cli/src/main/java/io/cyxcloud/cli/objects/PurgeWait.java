@@ -24,8 +24,8 @@ final class PurgeWait {
     private @Nullable Integer seconds;
 
     /**
-     * Waits for the purges and requests for a pass that are pending now, and prints each new cause of
-     * the wait. It keeps waiting while the cluster is unavailable.
+     * Waits for the purges and requests for a pass that are pending now, and prints each new cause
+     * of the wait. It keeps waiting while the cluster is unavailable.
      *
      * @return the exit status
      */

@@ -81,8 +81,7 @@ final class DiskSearch {
     }
 
     /**
-     * Searches every backup file that the disks can yield, which is all that {@code recover}
-     * reads.
+     * Searches every backup file that the disks can yield, which is all that {@code recover} reads.
      */
     Set<Hit> inBackup(Path nodes, KeyRing keys) throws IOException {
         Set<Hit> hits = new HashSet<>();

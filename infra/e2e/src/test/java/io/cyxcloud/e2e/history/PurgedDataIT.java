@@ -69,9 +69,7 @@ import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
-/**
- * Checks that a completed purge cannot be undone with all of the cluster's disks and its keys.
- */
+/** Checks that a completed purge cannot be undone with all of the cluster's disks and its keys. */
 @Tag("faults")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // start() sets the fields

@@ -54,8 +54,8 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /**
- * After the loss of all brokers and state stores, the disks restore the cluster, with their
- * own backup or with an export, and yield all objects without it.
+ * After the loss of all brokers and state stores, the disks restore the cluster, with their own
+ * backup or with an export, and yield all objects without it.
  */
 @Tag("faults")
 class DisasterIT {

@@ -9,7 +9,6 @@ import io.cyxcloud.placement.api.LocalInstance;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.api.query.ChunkCount;
-import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.placement.client.PurgeClient;
 import io.cyxcloud.placement.client.RoutedMetadata;
@@ -266,7 +265,9 @@ public final class ProcessContext implements AutoCloseable {
     public void awaitMetadataOwners(Duration timeout) {
         // Not closed, because that would close the shared route.
         Metadata client = metadata(config);
-        var _ = new StateCounts(route(config), timeout).alerts(client.objectPartitions(), client.chunkPartitions());
+        var _ =
+                new StateCounts(route(config), timeout)
+                        .alerts(client.objectPartitions(), client.chunkPartitions());
     }
 
     /** Returns the chunk counts of all partitions. Fails as a call of {@link Metadata} does. */

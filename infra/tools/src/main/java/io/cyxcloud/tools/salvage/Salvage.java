@@ -41,8 +41,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
- * Restores objects from the stopped disks, using the normal read path. Blocking; an
- * instance supports one run.
+ * Restores objects from the stopped disks, using the normal read path. Blocking; an instance
+ * supports one run.
  */
 public final class Salvage implements AutoCloseable {
     private static final int PARALLELISM = 8;

@@ -30,9 +30,9 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's backup, read without metadata from running or stopped disks. It is opened
- * on first use, so a process that does not need it works without the key file and the disks.
- * Read-only, blocking and thread-safe.
+ * The cluster's backup, read without metadata from running or stopped disks. It is opened on first
+ * use, so a process that does not need it works without the key file and the disks. Read-only,
+ * blocking and thread-safe.
  */
 public final class DiskBackup implements BackupStore, AutoCloseable {
     private interface Opener {
@@ -65,12 +65,13 @@ public final class DiskBackup implements BackupStore, AutoCloseable {
                         disks.add(new DiskInfo(id, unknown, at, 0, DiskHealth.HEALTHY)));
         ClusterMap map = new ClusterMap(1, disks);
         return new DiskBackup(resources ->
-                DiskFiles.ofRunning(client(config, resources), () -> map, keys(config)).exhaustive());
+                DiskFiles.ofRunning(client(config, resources), () -> map, keys(config))
+                        .exhaustive());
     }
 
     /**
-     * Reads from the stopped disks under the given directories. See {@link
-     * OfflineDisks#open(List, boolean, Consumer)}.
+     * Reads from the stopped disks under the given directories. See {@link OfflineDisks#open(List,
+     * boolean, Consumer)}.
      */
     public static DiskBackup ofDisks(
             CyxConfig config,

@@ -17,11 +17,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One purge pass. It removes from every disk all object data that could no longer be read when it began,
- * and so completes all purges that were pending then.
+ * One purge pass. It removes from every disk all object data that could no longer be read when it
+ * began, and so completes all purges that were pending then.
  *
- * <p>It stores no progress. Every stage can be repeated, and a purge stays pending until the
- * last one, so the next leader simply begins again. Confined to the leader's thread.
+ * <p>It stores no progress. Every stage can be repeated, and a purge stays pending until the last
+ * one, so the next leader simply begins again. Confined to the leader's thread.
  */
 final class Purge implements AutoCloseable {
     private enum Stage {

@@ -40,8 +40,8 @@ record PurgeContext(
     }
 
     /**
-     * Appends an {@link AdvancePurge} without effect on packs or purges to every object
-     * partition, and returns the offsets.
+     * Appends an {@link AdvancePurge} without effect on packs or purges to every object partition,
+     * and returns the offsets.
      */
     List<Long> advance() throws InterruptedException {
         return advance(_ -> 0, _ -> -1);

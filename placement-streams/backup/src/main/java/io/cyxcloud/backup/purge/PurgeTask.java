@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link Purge} when an operator requests one or a purge is due, and publishes what it
- * waits for. Confined to the leader's thread.
+ * Runs a {@link Purge} when an operator requests one or a purge is due, and publishes what it waits
+ * for. Confined to the leader's thread.
  */
 public final class PurgeTask implements LeaderTask {
     private static final Logger LOG = LoggerFactory.getLogger(PurgeTask.class);

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param versioned whether the bucket is or was versioned
  * @param expiry when a lifecycle rule expires the current version; null if never, or if a specific
  *     version was requested
- * @param purgedMs the log time of the key's last purge in Unix ms, if an as-of read for an
- *     earlier time found nothing; otherwise 0
+ * @param purgedMs the log time of the key's last purge in Unix ms, if an as-of read for an earlier
+ *     time found nothing; otherwise 0
  * @param latestTags for an as-of read: the latest tags of the version found and the tags of the
  *     key's current object, where they differ from the row's; otherwise empty
  * @param copyLease when a copy can share the streams of the version; null if it has none, and for

@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Queries the pending purges and the streams that their purge pass waits for. Calls block, and throw
- * {@link io.cyxcloud.placement.api.MetadataUnavailableException} if a partition does not respond
- * within the deadline. Thread-safe.
+ * Queries the pending purges and the streams that their purge pass waits for. Calls block, and
+ * throw {@link io.cyxcloud.placement.api.MetadataUnavailableException} if a partition does not
+ * respond within the deadline. Thread-safe.
  */
 public final class PurgeClient implements AutoCloseable {
     private final RetryingQueryClient client;

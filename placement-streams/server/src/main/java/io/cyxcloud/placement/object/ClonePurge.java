@@ -38,8 +38,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Extends one purge to the bucket's snapshots. A fork is another bucket, so it keeps its object
- * as a copy does.
+ * Extends one purge to the bucket's snapshots. A fork is another bucket, so it keeps its object as
+ * a copy does.
  */
 final class ClonePurge {
     /** Bounds the references that one command gives to forks. */
@@ -90,9 +90,7 @@ final class ClonePurge {
         this.purgesCurrent = before.row() != null && purgedIds.contains(before.row().id());
     }
 
-    /**
-     * Rejects the purge if a locked snapshot has the object, and accepts it if only clones do.
-     */
+    /** Rejects the purge if a locked snapshot has the object, and accepts it if only clones do. */
     Decision<ObjectEvent, ObjectReply> amend(
             Decision<ObjectEvent, ObjectReply> decision, long expiryMs) {
         if (decision.reply() instanceof ObjectRejected rejected

@@ -230,8 +230,8 @@ public final class HistoryTables {
 
     /**
      * Returns the log time from which the history is complete in Unix ms, or 0 if nothing was ever
-     * dropped. It may be later than the configured window implies, because a shorter window may have
-     * deleted streams earlier.
+     * dropped. It may be later than the configured window implies, because a shorter window may
+     * have deleted streams earlier.
      */
     long completeFromMs() {
         return Math.max(time(ObjectKeys.expiredBefore()), time(ObjectKeys.trimmedBefore()));

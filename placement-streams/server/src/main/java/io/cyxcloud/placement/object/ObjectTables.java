@@ -106,8 +106,8 @@ public final class ObjectTables {
     }
 
     /**
-     * Adds the annotations of the versions that the events remove. Only a purge needs them
-     * earlier, for its decision.
+     * Adds the annotations of the versions that the events remove. Only a purge needs them earlier,
+     * for its decision.
      */
     ObjectState withRemovedAnnotations(
             ObjectCommand command, ObjectState before, List<ObjectEvent> events) {

@@ -319,9 +319,7 @@ public final class ObjectView implements PartitionView {
         return open.read(() -> scan.uploads(query));
     }
 
-    /**
-     * Returns the log time of a purge of the key after a snapshot was taken, in Unix ms, or 0.
-     */
+    /** Returns the log time of a purge of the key after a snapshot was taken, in Unix ms, or 0. */
     public long purgedSinceSnapshotMs(BucketId snapshot, String key) {
         CloneBaseRow base =
                 snapshot.isSnapshot() ? open.read(() -> tables.clones().base(snapshot)) : null;

@@ -39,8 +39,8 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs random writes, purges, restores and trims against a packer whose commands are delayed,
- * lost or repeated. No readable version may lose its pack, every copy of a purged one must go, and
+ * Runs random writes, purges, restores and trims against a packer whose commands are delayed, lost
+ * or repeated. No readable version may lose its pack, every copy of a purged one must go, and
  * nothing may be left in the end.
  */
 final class PackModelTest {

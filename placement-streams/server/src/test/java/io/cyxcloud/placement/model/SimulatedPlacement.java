@@ -170,7 +170,7 @@ public final class SimulatedPlacement implements CommandLog, EndOffsetSource {
                 rows.putPosition(0, at.offset(), 0);
                 tables.versions()
                         .history()
-                        .purge(at.timeMs() - horizonMs, HistoryTables.EXPIRED_PER_COMMAND_MAX);
+                        .expire(at.timeMs() - horizonMs, HistoryTables.EXPIRED_PER_COMMAND_MAX);
             });
             open.publish(at.offset(), decision.reply());
             return at.offset();

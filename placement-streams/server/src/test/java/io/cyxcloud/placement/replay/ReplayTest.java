@@ -53,7 +53,7 @@ class ReplayTest {
             new ObjectTables(new Rows(eventByEvent))
                     .versions()
                     .history()
-                    .purge(i - HORIZON_MS, HistoryTables.EXPIRED_PER_COMMAND_MAX);
+                    .expire(i - HORIZON_MS, HistoryTables.EXPIRED_PER_COMMAND_MAX);
             dumps.add(live.dump());
             assertThat(eventByEvent.dump()).as("-Dseed=%d at %d", seed, i).isEqualTo(dumps.get(i));
         }
@@ -78,7 +78,7 @@ class ReplayTest {
         tables.store(command, before, ObjectFold.apply(before, decision.events()), moment(number));
         tables.versions()
                 .history()
-                .purge(number - HORIZON_MS, HistoryTables.EXPIRED_PER_COMMAND_MAX);
+                .expire(number - HORIZON_MS, HistoryTables.EXPIRED_PER_COMMAND_MAX);
         return decision;
     }
 }

@@ -61,8 +61,8 @@ final class PackingPass {
     private static final int REWRITTEN_MAX = 100_000;
 
     /**
-     * An object may be purged while it waits for its pack, and a purge pass looks for that pack only so
-     * long.
+     * An object may be purged while it waits for its pack, and a purge pass looks for that pack
+     * only so long.
      */
     private static final long HOLD_NANOS_MAX = PackStore.HOLD_MAX.toNanos() / 2;
 

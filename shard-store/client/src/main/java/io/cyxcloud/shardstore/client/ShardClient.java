@@ -28,8 +28,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Client for disks. Connections are opened on demand and multiplex all requests to a disk.
- * A disk in the same process is called directly instead. Thread-safe; only {@link #close} blocks.
+ * Client for disks. Connections are opened on demand and multiplex all requests to a disk. A disk
+ * in the same process is called directly instead. Thread-safe; only {@link #close} blocks.
  *
  * <p>Futures fail with {@link ShardException}. They complete on event loops, on a local node's disk
  * threads or on the caller's thread, so callbacks must not block. Cancelling a future cancels any

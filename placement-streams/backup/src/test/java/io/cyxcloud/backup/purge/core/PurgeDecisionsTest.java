@@ -37,8 +37,7 @@ class PurgeDecisionsTest {
         assertThat(pending(300_000).isDue()).isTrue();
         assertThat(pending(600_000).alert()).isEmpty();
         assertThat(pending(600_001).alert()).map(Alert::kind).contains(AlertKind.PURGE_OVERDUE);
-        assertThat(PendingPurges.of(List.of(), PurgeState.INITIAL, 0, PURGED_MS).isDue())
-                .isFalse();
+        assertThat(PendingPurges.of(List.of(), PurgeState.INITIAL, 0, PURGED_MS).isDue()).isFalse();
     }
 
     @Test

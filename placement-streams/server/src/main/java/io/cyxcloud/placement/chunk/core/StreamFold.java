@@ -200,8 +200,8 @@ public final class StreamFold {
 
     /**
      * Ends the waits of a stream without owners early. Once every object partition has fenced the
-     * copies in flight, only the history window remains. Deletion starts at once if purges or
-     * trims have ended that too. For packs, see {@link PackFold#settled}.
+     * copies in flight, only the history window remains. Deletion starts at once if purges or trims
+     * have ended that too. For packs, see {@link PackFold#settled}.
      *
      * @param trims the latest trim of each object partition, by partition
      */

@@ -14,11 +14,10 @@ import org.jspecify.annotations.Nullable;
  * The part of a key's history that a command needs.
  *
  * @param rows formerly current rows, loaded for purges. A version appears once for each time that
- *     it was changed or became current again. Holds at most {@link PurgeDecider#ROWS_MAX} + 1
- *     rows
+ *     it was changed or became current again. Holds at most {@link PurgeDecider#ROWS_MAX} + 1 rows
  * @param purged the versions to remove from the history
- * @param purgedMs the log time of the key's latest purge in Unix ms, or 0 if there was none;
- *     loaded for restores
+ * @param purgedMs the log time of the key's latest purge in Unix ms, or 0 if there was none; loaded
+ *     for restores
  * @param removed removed versions with inline or packed bodies: all of them, without inline bytes,
  *     for a purge, and the named one for a relocation
  * @param formerPacks the packs that the key's versions were relocated from, loaded for purges

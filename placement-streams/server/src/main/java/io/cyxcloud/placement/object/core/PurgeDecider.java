@@ -28,10 +28,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides purges. A purge removes a data key from the metadata of one object key. A
- * point-in-time restore gives two versions of that key the same data key. Historical versions that
- * share it in this way are purged with the named version. If a live version does, the command must
- * cover that version too. A copy also shares the data key, but is purged on its own.
+ * Decides purges. A purge removes a data key from the metadata of one object key. A point-in-time
+ * restore gives two versions of that key the same data key. Historical versions that share it in
+ * this way are purged with the named version. If a live version does, the command must cover that
+ * version too. A copy also shares the data key, but is purged on its own.
  */
 public final class PurgeDecider {
     /**

@@ -244,9 +244,9 @@ public final class StreamReferences {
     }
 
     /**
-     * Returns the discarded streams that any purge of the key releases, because no new request
-     * can read them. That excludes those of a version or a history row. The owners that are no
-     * copies have one history window, so one of them stands for all.
+     * Returns the discarded streams that any purge of the key releases, because no new request can
+     * read them. That excludes those of a version or a history row. The owners that are no copies
+     * have one history window, so one of them stands for all.
      */
     private static List<StreamHold> unreadable(List<StreamHold> discarded, List<ObjectRow> rows) {
         Set<StreamHold> held = new HashSet<>();
