@@ -35,6 +35,7 @@ public final class ReplicationCommand {
 
     private static final int POLLS_PER_REPORT = 3;
     private static final int EXIT_FAILED = 3;
+    private static final int EXIT_EXCEPTIONS = 4;
 
     @Spec private CommandSpec spec;
 
@@ -84,7 +85,7 @@ public final class ReplicationCommand {
             name = "wait",
             description = "Wait until the target has every write so far.",
             footer =
-                    "Exit code: 0 if it has, 1 if the command failed, 3 after the timeout or if the replication is not running.")
+                    "Exit code: 0 if it has, 1 if the command failed, 3 after the timeout or if the replication is not running, 4 if it has all but the exceptions that are listed.")
     int await(
             @Option(
                             names = "--timeout",
@@ -109,7 +110,7 @@ public final class ReplicationCommand {
                         || now.state() == ReplicationProgress.State.PAUSED
                         || now.state() == ReplicationProgress.State.NO_RULES) {
                     print(job);
-                    return isReached ? 0 : EXIT_FAILED;
+                    return !isReached ? EXIT_FAILED : now.exceptionCount() > 0 ? EXIT_EXCEPTIONS : 0;
                 }
                 if (poll % POLLS_PER_REPORT == 0) {
                     print(job);
@@ -120,7 +121,9 @@ public final class ReplicationCommand {
 
     @Command(
             name = "resync",
-            description = "Compare every version with the target, and send those that it lacks.")
+            description = "Compare every version with the target, and send those that it lacks.",
+            footer =
+                    "Exceptions are tried again. A key that was deleted or changed at the target becomes one. Versions that were purged only there come back.")
     void resync(
             @Option(
                             names = "--replicas",

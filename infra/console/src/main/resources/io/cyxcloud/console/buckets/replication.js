@@ -4,7 +4,8 @@ import {confirm, dialog, field, input} from '../ui.js';
 
 function recoveryPoint(one) {
   if (!one.recoveryPointMs) return 'none yet';
-  return one.pendingVersions ? time(one.recoveryPointMs) : el('span', {class: 'badge healthy'}, 'up to date');
+  const isBehind = one.pendingVersions > 0 || one.exceptionCount > 0;
+  return isBehind ? time(one.recoveryPointMs) : el('span', {class: 'badge healthy'}, 'up to date');
 }
 
 /** What the Jobs page shows for a replication. */
@@ -21,6 +22,15 @@ export const REPLICATION = {
       one.failedVersions > 0 && `, ${one.failedVersions} failed`,
       one.problem && `; ${one.problem}`,
     ),
+    one.exceptionCount > 0 &&
+      el(
+        'details',
+        {},
+        el('summary', {}, plural(one.exceptionCount, 'exception')),
+        ...one.exceptions.map(({key, versionId, reason}) =>
+          el('p', {class: 'quiet-text'}, `${key} (version ${versionId}): ${reason}`),
+        ),
+      ),
   ],
   controls: (_job, bucket, control) => [
     can('resyncReplication') &&

@@ -61,7 +61,7 @@ public enum Metric {
     REPLICATION_RECOVERY_POINT_SECONDS(
             Type.GAUGE,
             "bucket",
-            "Unix time before which every selected write is at the target; 0 if there is none yet"),
+            "Unix time before which every selected write is at the target or is an exception; 0 if there is none yet"),
     REPLICATION_PENDING_VERSIONS(
             Type.GAUGE, "bucket", "Versions and delete markers that await replication"),
     REPLICATION_PENDING_BYTES(Type.GAUGE, "bucket", "Size of the versions that await replication"),

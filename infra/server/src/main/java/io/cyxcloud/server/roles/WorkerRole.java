@@ -116,7 +116,7 @@ final class WorkerRole {
                                             run, cluster.jobSecrets(), gateway, meters::add));
             case REPLICATION ->
                     JobType.continuous(
-                            job -> ReplicationProgress.read(metadata, job).hasWork(),
+                            job -> ReplicationProgress.needsWorker(metadata, job),
                             run ->
                                     new BucketReplication(
                                             run,

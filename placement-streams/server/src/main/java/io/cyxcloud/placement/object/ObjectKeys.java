@@ -34,13 +34,14 @@ import org.jspecify.annotations.Nullable;
  * 'K'                                             log time's distance from the brokers' clock
  * 'L'  bucket(16)                                 lifecycle configuration
  * 'N'  bucket(16)                                 notification configuration
- * 'P'  bucket(16)                                 totals of the versions that await replication
+ * 'P'  bucket(16)                                 totals of 'Q' and 'Z'
  * 'Q'  bucket(16) escaped-key sequence(8)         time from which a version awaits replication
  * 'S'  bucket(16)                                 stored size of the bucket
  * 'U'  bucket(16) escaped-key version(16)         sequence of a version that an upload created
  * 'W'  bucket(16) escaped-key                     write counter of a key that has uploads
  * 'X'  bucket(16) escaped-key                     time of the key's latest purge
  * 'Y'                                             history trim cutoff, Unix ms
+ * 'Z'  bucket(16) escaped-key sequence(8)         why a version is an exception of the replication
  * 'a'  bucket(16) escaped-key annotation(16)      annotation
  * 'b'  bucket(16) escaped-key version(16)         id of the annotation with a name, and the
  *      name-hash(16)                              time at which it was written

@@ -1,10 +1,11 @@
 package io.cyxcloud.placement.object;
 
+import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.RecordReplication;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.ReplicationState;
-import io.cyxcloud.events.value.ReplicationStatus;
+import io.cyxcloud.placement.api.query.ExceptedVersion;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
 import io.cyxcloud.placement.api.query.StoredSize;
@@ -28,13 +29,32 @@ import org.jspecify.annotations.Nullable;
 /**
  * Indexes the versions of one partition that await replication. The command that writes a version
  * also queues it, so the oldest entry is the exact recovery point, and no outage can outlast the
- * queue.
+ * queue. The exceptions to the recovery point have an index of their own.
  */
 record ReplicationQueue(Rows rows) {
     private static final int PAGE_MAX = 1_000;
     private static final int BUCKET_KEY_BYTES = 17;
+    private static final int TOTALS_BYTES = 4 * Long.BYTES;
+    private static final AvroCodec<ExceptedVersion> EXCEPTION =
+            AvroCodec.strict(ExceptedVersion.class);
 
     private record Waiting(long sizeBytes, boolean failed) {}
+
+    private record Totals(long count, long sizeBytes, long failedCount, long exceptionCount) {
+        Totals plus(@Nullable Waiting one, int sign) {
+            return one == null
+                    ? this
+                    : new Totals(
+                            count + sign,
+                            sizeBytes + sign * one.sizeBytes(),
+                            failedCount + (one.failed() ? sign : 0),
+                            exceptionCount);
+        }
+
+        Totals plusExceptions(int change) {
+            return new Totals(count, sizeBytes, failedCount, exceptionCount + change);
+        }
+    }
 
     /** Writes the differences between two states. */
     void store(ForKey command, ObjectState before, ObjectState after, long logMs) {
@@ -45,6 +65,40 @@ record ReplicationQueue(Rows rows) {
                 .forEach((sequence, next) ->
                         update(command, sequence, old.remove(sequence), next, sinceMs));
         old.forEach((sequence, left) -> update(command, sequence, left, null, sinceMs));
+        storeExceptions(command, exceptions(command, before), exceptions(command, after));
+    }
+
+    private static Map<Bytes, ExceptedVersion> exceptions(ForKey command, ObjectState state) {
+        Map<Bytes, ExceptedVersion> found = new TreeMap<>();
+        for (VersionRow row : state.versions()) {
+            String reason = ReplicationState.orNone(row.replication()).difference();
+            if (!reason.isEmpty()) {
+                found.put(
+                        versionKey('Z', command, row.sequence()),
+                        new ExceptedVersion(command.key(), row.name().text(), reason));
+            }
+        }
+        return found;
+    }
+
+    private void storeExceptions(
+            ForKey command, Map<Bytes, ExceptedVersion> before, Map<Bytes, ExceptedVersion> after) {
+        if (before.equals(after)) {
+            return;
+        }
+        before.keySet().stream().filter(at -> !after.containsKey(at)).forEach(rows::drop);
+        after.forEach((at, exception) -> rows.putBytes(at, EXCEPTION.encode(exception)));
+        storeTotals(
+                command.bucket(),
+                totals(command.bucket()).plusExceptions(after.size() - before.size()));
+    }
+
+    private static Bytes versionKey(char table, ForKey command, long sequence) {
+        return new KeyBuilder(table)
+                .uuid(command.bucket().value())
+                .escaped(command.key())
+                .number(sequence)
+                .key();
     }
 
     private static Map<Long, Waiting> waiting(ObjectState state) {
@@ -56,7 +110,7 @@ record ReplicationQueue(Rows rows) {
                         row.sequence(),
                         new Waiting(
                                 row instanceof ObjectRow object ? object.version().sizeBytes() : 0,
-                                replication.status() == ReplicationStatus.FAILED));
+                                replication.isFailing()));
             }
         }
         return found;
@@ -72,12 +126,7 @@ record ReplicationQueue(Rows rows) {
             return;
         }
         BucketId bucket = command.bucket();
-        Bytes byKey =
-                new KeyBuilder('Q')
-                        .uuid(bucket.value())
-                        .escaped(command.key())
-                        .number(sequence)
-                        .key();
+        Bytes byKey = versionKey('Q', command, sequence);
         byte[] known = rows.findBytes(byKey);
         long sinceMs = known == null ? newSinceMs : ByteBuffer.wrap(known).getLong();
         Bytes byTime =
@@ -94,31 +143,30 @@ record ReplicationQueue(Rows rows) {
             rows.putBytes(byKey, ByteBuffer.allocate(Long.BYTES).putLong(sinceMs).array());
             rows.putBytes(byTime, new byte[] {(byte) (after.failed() ? 1 : 0)});
         }
+        storeTotals(bucket, totals(bucket).plus(before, -1).plus(after, 1));
+    }
+
+    private Totals totals(BucketId bucket) {
+        byte[] bytes = rows.findBytes(ObjectKeys.ofBucket('P', bucket));
+        ByteBuffer row = ByteBuffer.wrap(bytes == null ? new byte[TOTALS_BYTES] : bytes);
+        return new Totals(row.getLong(), row.getLong(), row.getLong(), row.getLong());
+    }
+
+    private void storeTotals(BucketId bucket, Totals totals) {
         rows.putBytes(
                 ObjectKeys.ofBucket('P', bucket),
-                add(add(totals(bucket), before, -1), after, 1).array());
-    }
-
-    /** Returns the count, the size and the count of failures. */
-    private ByteBuffer totals(BucketId bucket) {
-        byte[] row = rows.findBytes(ObjectKeys.ofBucket('P', bucket));
-        return ByteBuffer.wrap(row == null ? new byte[3 * Long.BYTES] : row);
-    }
-
-    private static ByteBuffer add(ByteBuffer totals, @Nullable Waiting one, int sign) {
-        return one == null
-                ? totals
-                : ByteBuffer.allocate(totals.capacity())
-                        .putLong(totals.getLong() + sign)
-                        .putLong(totals.getLong() + sign * one.sizeBytes())
-                        .putLong(totals.getLong() + (one.failed() ? sign : 0))
-                        .flip();
+                ByteBuffer.allocate(TOTALS_BYTES)
+                        .putLong(totals.count())
+                        .putLong(totals.sizeBytes())
+                        .putLong(totals.failedCount())
+                        .putLong(totals.exceptionCount())
+                        .array());
     }
 
     /** Call it within an atomic read. */
     UnreplicatedResponse page(FindUnreplicated find) {
-        ByteBuffer totals = totals(find.bucket());
-        var total = new StoredSize(totals.getLong(), totals.getLong());
+        Totals totals = totals(find.bucket());
+        var total = new StoredSize(totals.count(), totals.sizeBytes());
         List<Unreplicated> found = new ArrayList<>();
         Bytes[] last = {null};
         if (total.objectCount() > 0) { // An empty queue may still have many tombstones.
@@ -144,7 +192,26 @@ record ReplicationQueue(Rows rows) {
                         return last[0] == null;
                     });
         }
-        return new UnreplicatedResponse(found, total, totals.getLong(), StoreKeys.cursor(last[0]));
+        return new UnreplicatedResponse(
+                found,
+                total,
+                totals.failedCount(),
+                StoreKeys.cursor(last[0]),
+                totals.exceptionCount() > 0 ? firstExceptions(find.bucket()) : List.of(),
+                totals.exceptionCount());
+    }
+
+    private List<ExceptedVersion> firstExceptions(BucketId bucket) {
+        Bytes table = ObjectKeys.ofBucket('Z', bucket);
+        List<ExceptedVersion> found = new ArrayList<>();
+        rows.scan(
+                table,
+                StoreKeys.after(table),
+                (_, row) -> {
+                    found.add(EXCEPTION.decode(row));
+                    return found.size() < UnreplicatedResponse.EXCEPTIONS_MAX;
+                });
+        return found;
     }
 
     private long oldestSequence(BucketId bucket, String key) {

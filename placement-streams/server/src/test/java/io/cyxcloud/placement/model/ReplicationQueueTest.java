@@ -22,6 +22,7 @@ import io.cyxcloud.events.object.ReplicaOrigin;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CurrentAtTarget;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.ReplicationStatus;
 import io.cyxcloud.events.value.RequestOrigin;
@@ -30,6 +31,7 @@ import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.query.ListedVersion;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
 import io.cyxcloud.placement.api.query.Unreplicated;
 import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.api.row.ObjectRow;
@@ -42,7 +44,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -108,6 +112,70 @@ final class ReplicationQueueTest {
     }
 
     @Test
+    void anExceptionLeavesTheQueueAndIsListedUntilItsVersionChangesOrGoes() {
+        int count = UnreplicatedResponse.EXCEPTIONS_MAX + 1;
+        for (int i = 0; i < count; i++) {
+            at.putPack("k");
+            record(
+                    at.current("k"),
+                    seen -> seen.with(ReplicationStatus.FAILED, seen.revision()).withException("no"));
+        }
+        at.objects.forEach(FoldTask::restart);
+        assertThat(queued()).isEmpty();
+        assertThat(pages().mapToLong(UnreplicatedResponse::failedCount).sum()).isZero();
+        assertThat(exceptionCount()).isEqualTo(count);
+        assertThat(pages().flatMap(page -> page.exceptions().stream()))
+                .hasSize(UnreplicatedResponse.EXCEPTIONS_MAX)
+                .allMatch(one -> one.key().equals("k") && one.reason().equals("no"));
+
+        at.metadata.execute(
+                new TagObject(at.command(), at.bucket, "k", null, Map.of("a", "b"), at.nowMs));
+        assertThat(queued()).hasSize(1);
+        assertThat(exceptionCount()).isEqualTo(count - 1);
+        for (int i = 0; i < count; i++) {
+            removeNewest();
+        }
+        assertThat(exceptionCount()).isZero();
+        assertThat(at.objects).allMatch(task -> task.rows("QqZ").isEmpty());
+    }
+
+    @Test
+    void removingTheNewestVersionQueuesTheNextEvenDuringItsCopy() {
+        at.putPack("k");
+        ObjectRow sent = at.current("k");
+        at.delete("k");
+        removeNewest();
+        complete(sent);
+        assertThat(queued()).hasSize(1);
+        record(
+                at.current("k"),
+                seen ->
+                        seen.with(ReplicationStatus.COMPLETED, seen.revision())
+                                .withCurrent(CurrentAtTarget.ASSUMED));
+        assertThat(queued()).isEmpty();
+
+        at.putPack("k");
+        removeNewest();
+        assertThat(queued()).hasSize(1);
+    }
+
+    @Test
+    void onlyACurrentVersionCanBeHiddenAtTheTarget() {
+        at.putPack("k");
+        ObjectRow first = at.current("k");
+        UnaryOperator<ReplicationState> hidden =
+                seen ->
+                        seen.with(ReplicationStatus.COMPLETED, seen.revision())
+                                .withCurrent(CurrentAtTarget.DIFFERENT);
+        record(first, hidden);
+        assertThat(exceptionCount()).isOne();
+        at.putPack("k");
+        assertThat(exceptionCount()).isZero();
+        record(first, hidden);
+        assertThat(exceptionCount()).isZero();
+    }
+
+    @Test
     void aClockThatIsSetBackDoesNotAdvanceTheRecoveryPoint() {
         at.nowMs -= 30 * PackFixture.MINUTE_MS;
         at.putPack("k");
@@ -167,7 +235,22 @@ final class ReplicationQueueTest {
                 sequence, new VersionId(new UUID(1, sequence)), sequence == 1, sequence % 3 == 2);
     }
 
+    private void removeNewest() {
+        VersionName newest =
+                at.metadata
+                        .versions(new VersionsQuery(at.bucket, "k", "", "", null, 1))
+                        .entries()
+                        .getFirst()
+                        .name();
+        at.metadata.execute(
+                new DeleteObject(at.command(), at.bucket, "k", new Always(), at.nowMs, newest, false));
+    }
+
     private void complete(ObjectRow row) {
+        record(row, seen -> seen.with(ReplicationStatus.COMPLETED, seen.revision()));
+    }
+
+    private void record(ObjectRow row, UnaryOperator<ReplicationState> outcome) {
         ReplicationState seen = Objects.requireNonNull(row.replication());
         at.metadata.execute(
                 new RecordReplication(
@@ -175,21 +258,22 @@ final class ReplicationQueueTest {
                         at.bucket,
                         "k",
                         new ExactVersion(row.sequence(), row.id()),
-                        seen.with(ReplicationStatus.COMPLETED, seen.revision()),
+                        outcome.apply(seen),
                         RequestOrigin.UNKNOWN));
     }
 
     private List<Long> queued() {
+        return pages().flatMap(page -> page.versions().stream()).map(Unreplicated::sinceMs).toList();
+    }
+
+    private long exceptionCount() {
+        return pages().mapToLong(UnreplicatedResponse::exceptionCount).sum();
+    }
+
+    private Stream<UnreplicatedResponse> pages() {
         return IntStream.range(0, PackFixture.OBJECT_PARTITIONS)
-                .boxed()
-                .flatMap(partition ->
-                        at
-                                .metadata
-                                .unreplicated(
-                                        new FindUnreplicated(partition, at.bucket, Bytes.EMPTY, 10))
-                                .versions()
-                                .stream())
-                .map(Unreplicated::sinceMs)
-                .toList();
+                .mapToObj(partition ->
+                        at.metadata.unreplicated(
+                                new FindUnreplicated(partition, at.bucket, Bytes.EMPTY, 10)));
     }
 }

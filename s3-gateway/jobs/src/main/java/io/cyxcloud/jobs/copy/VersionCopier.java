@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.URI;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -101,13 +102,26 @@ public record VersionCopier(
      * while the source remains.
      */
     public void requireKept(String key, Set<Attribute> lost) throws ProtocolException {
-        String text =
-                "the target did not keep, or does not show, the " + RemoteVersion.labels(lost);
+        String text = lossOf(lost);
         if (isTolerated(lost)) {
             context.notes().accept(key, text);
         } else if (!lost.isEmpty()) {
             throw new ProtocolException(text);
         }
+    }
+
+    /** Does the same, and tells a loss at the target from a missing permission to read. */
+    public void requireKept(CopiedVersion both, Set<Attribute> lost) throws ProtocolException {
+        if (!lost.isEmpty()
+                && !isTolerated(lost)
+                && Collections.disjoint(lost, both.copy().denied())) {
+            throw new UncopyableVersionException(lossOf(lost), true);
+        }
+        requireKept(both.copy().listed().key(), lost);
+    }
+
+    private static String lossOf(Set<Attribute> lost) {
+        return "the target did not keep, or does not show, the " + RemoteVersion.labels(lost);
     }
 
     private boolean isTolerated(Set<Attribute> lost) {
@@ -127,7 +141,8 @@ public record VersionCopier(
                 || found.sizeBytes() != original.listed().sizeBytes()) {
             throw new ProtocolException("the copy has been replaced, or is incomplete");
         }
-        requireKept(key, readBack(original, found, head, Set.of()).update(CopiedVersion.ATTACHED));
+        CopiedVersion both = readBack(original, found, head, Set.of());
+        requireKept(both, both.update(CopiedVersion.ATTACHED));
     }
 
     /**

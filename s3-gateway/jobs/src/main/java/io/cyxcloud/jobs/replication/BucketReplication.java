@@ -63,6 +63,7 @@ public final class BucketReplication implements JobWork {
     private boolean wasFailing;
 
     private volatile String problem;
+    private volatile Trouble trouble;
 
     /** Prepares a run. It does not close the client of this cluster, which has the root key. */
     public BucketReplication(JobRun run, JobSecrets secrets, RawS3Client own) {
@@ -71,6 +72,7 @@ public final class BucketReplication implements JobWork {
         this.target = ReplicationTarget.of(run.job());
         this.scan = Scan.of(run.job());
         this.problem = scan.summary();
+        this.trouble = scan.trouble();
         this.ledger = new RunLedger(bucket.name(), MigrationProgress.START, this::log, _ -> {});
         ledger.limitRate(run.limit());
         this.queues =
@@ -93,6 +95,7 @@ public final class BucketReplication implements JobWork {
         } catch (IOException | MetadataUnavailableException e) {
             if (!Thread.currentThread().isInterrupted()) {
                 problem = "retrying: " + e.getMessage();
+                trouble = trouble.next(true, trouble.exceptionCount(), System.currentTimeMillis());
             }
         }
         if (!wasFailing && !problem.isEmpty()) {
@@ -126,9 +129,12 @@ public final class BucketReplication implements JobWork {
     private boolean work() throws IOException {
         SettingRow rules = metadata.setting(bucket.name(), BucketSetting.REPLICATION).orElse(null);
         if (rules == null) {
+            problem = "";
+            trouble = Trouble.NONE;
             return false;
         }
         scan = scan.forRules(rules);
+        boolean wasCompared = scan.done();
         List<Unreplicated> due = queues.stream().flatMap(queue -> queue.next().stream()).toList();
         Link link = due.isEmpty() && scan.done() ? null : link(rules);
         if (link != null) {
@@ -165,8 +171,26 @@ public final class BucketReplication implements JobWork {
                 compare(link, scan.scope());
             }
         }
+        updateTrouble(link != null && !wasCompared);
         return (link != null && !scan.done())
                 || queues.stream().anyMatch(QueueReader::isWithinPass);
+    }
+
+    /** A failure has ended if the comparison advances again, or if nothing is left to do. */
+    private void updateTrouble(boolean hasComparedPage) {
+        boolean hasFailures = queues.stream().anyMatch(QueueReader::hasFailures);
+        if (!hasFailures && (hasComparedPage || isIdle())) {
+            problem = "";
+        }
+        trouble =
+                trouble.next(
+                        hasFailures || !problem.isEmpty(),
+                        queues.stream().mapToLong(QueueReader::exceptionCount).sum(),
+                        System.currentTimeMillis());
+    }
+
+    private boolean isIdle() {
+        return scan.done() && keys.isIdle() && queues.stream().allMatch(QueueReader::isEmpty);
     }
 
     /** Returns null until every partition queues new versions, which a comparison relies on. */
@@ -218,7 +242,8 @@ public final class BucketReplication implements JobWork {
                                         .distinct()
                                         .count(),
                         !page.truncated(),
-                        "");
+                        "",
+                        trouble);
     }
 
     private void replicate(
@@ -240,7 +265,8 @@ public final class BucketReplication implements JobWork {
                 at.after(),
                 at.count(),
                 at.done(),
-                text.substring(0, Math.min(text.length(), PROBLEM_CHARS_MAX)));
+                text.substring(0, Math.min(text.length(), PROBLEM_CHARS_MAX)),
+                trouble);
     }
 
     @Override

@@ -1,14 +1,20 @@
 package io.cyxcloud.jobs.replication;
 
 import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.object.Attribute;
 import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectCommand.RecordReplication;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.CurrentAtTarget;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.ReplicationStatus;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.jobs.copy.RemoteBucket;
+import io.cyxcloud.jobs.copy.RemoteVersion;
+import io.cyxcloud.jobs.copy.UncopyableVersionException;
+import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
+import io.cyxcloud.jobs.copy.core.ListingPage;
 import io.cyxcloud.jobs.migration.BucketMigration;
 import io.cyxcloud.jobs.migration.RunLedger;
 import io.cyxcloud.placement.api.Metadata;
@@ -21,18 +27,20 @@ import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.SettingRow;
 import io.cyxcloud.s3.replication.core.ReplicationRules;
 import java.io.IOException;
-import java.net.ProtocolException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Replicates the versions of one key, oldest first. A version that has not reached the target holds
- * back the later ones. Blocking.
+ * back the later ones, unless it never can: that is recorded as an exception. Blocking.
  */
 final class KeyReplication {
     /** What the keys of one batch share. */
@@ -45,6 +53,9 @@ final class KeyReplication {
             RemoteBucket from,
             RemoteBucket to,
             RunLedger ledger) {}
+
+    /** The reason is stored with the version, and the target chooses its text. */
+    private static final int REASON_CHARS_MAX = 200;
 
     /** Bounds memory. A key with more versions is listed several times. */
     private static final int VERSIONS_MAX = 5_000;
@@ -62,6 +73,9 @@ final class KeyReplication {
 
     /** The id at the target of the version that this run has appended last. */
     private @Nullable String appendedId;
+
+    /** The key's versions in another store, oldest first, once they have been listed. */
+    private @Nullable List<ListedKeyVersion> atTarget;
 
     KeyReplication(Link link, String key, Scope scope) {
         this.link = link;
@@ -88,35 +102,54 @@ final class KeyReplication {
                 next = version.sequence() + 1;
                 boolean isWaiting =
                         scope == Scope.PENDING
-                                && (stateOf(version).status() == ReplicationStatus.FAILED
+                                && (stateOf(version).isFailing()
                                         || (isHeldBack && receiptOf(version) == null));
                 try {
                     if (!isWaiting && isCompared(link, scope, version)) {
                         replicate(version, isHeldBack);
                     }
                 } catch (IOException e) {
-                    problem = Optional.of(fail(version, e));
+                    if (fail(version, e)) {
+                        problem = Optional.of(key + ": " + e.getMessage());
+                    }
                 }
                 version = updated(version);
-                isHeldBack |=
-                        stateOf(version).status() == ReplicationStatus.FAILED
-                                && receiptOf(version) == null;
+                isHeldBack |= stateOf(version).isFailing() && receiptOf(version) == null;
                 recorded.remove(version.sequence());
             }
         }
         return problem;
     }
 
-    private String fail(ListedVersion version, IOException cause) throws IOException {
+    /** Records a failure, and returns whether the version is tried again. */
+    private boolean fail(ListedVersion version, IOException cause) throws IOException {
+        // CyxCloud keeps every attribute of a copy, once its bucket's settings allow that.
+        boolean awaitsSettings =
+                link.target().keepsIds()
+                        && cause instanceof UncopyableVersionException uncopyable
+                        && uncopyable.isLossAtTarget();
+        boolean isPermanent = Refusals.isPermanent(cause) && !awaitsSettings;
         // A replica cannot be queued, so the comparison must not pass it.
         if (Thread.currentThread().isInterrupted()
-                || stateOf(version).status() == ReplicationStatus.REPLICA) {
+                || (stateOf(version).status() == ReplicationStatus.REPLICA && !isPermanent)) {
             throw new IOException(key + ": " + cause.getMessage(), cause);
         }
         BucketMigration.probe(link.from().client(), link.from().name());
         BucketMigration.probe(link.to().client(), link.to().name());
-        record(version, ReplicationStatus.FAILED);
-        return key + ": " + cause.getMessage();
+        if (isPermanent) {
+            except(version, String.valueOf(cause.getMessage()));
+        } else {
+            conclude(version, ReplicationStatus.FAILED, "", stateOf(updated(version)).current());
+        }
+        return !isPermanent;
+    }
+
+    private void except(ListedVersion version, String reason) {
+        conclude(
+                version,
+                ReplicationStatus.FAILED,
+                reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)),
+                CurrentAtTarget.ASSUMED);
     }
 
     /** Lists the key, and finds {@link #delivered}. */
@@ -159,9 +192,12 @@ final class KeyReplication {
     /** Returns whether a comparison must look at a version, if a rule selects it. */
     static boolean isCompared(Link link, Scope scope, ListedVersion version) {
         ReplicationState state = stateOf(version);
+        if (state.isQueued() || (scope.includes(Scope.EXISTING) && !isSettled(state))) {
+            return true;
+        }
         return switch (state.status()) {
-            case PENDING, FAILED -> true;
-            case REPLICA -> scope == Scope.REPLICAS && link.target().keepsIds();
+            case PENDING, FAILED -> false;
+            case REPLICA -> isResent(link, scope);
             case COMPLETED ->
                     scope.includes(Scope.DELIVERED)
                             || (scope == Scope.EXISTING
@@ -175,8 +211,17 @@ final class KeyReplication {
         };
     }
 
+    private static boolean isResent(Link link, Scope scope) {
+        return scope == Scope.REPLICAS && link.target().keepsIds();
+    }
+
     private void replicate(ListedVersion version, boolean isHeldBack) throws IOException {
         ReplicationState state = stateOf(version);
+        boolean isReplica = state.status() == ReplicationStatus.REPLICA;
+        if (isReplica && !isResent(link, scope)) {
+            checkReplica(version);
+            return;
+        }
         ReplicationRules.Rule rule =
                 ruleFor(version)
                         .filter(one ->
@@ -184,42 +229,147 @@ final class KeyReplication {
                         .orElse(null);
         if (rule == null) {
             // The version may have been written under newer rules.
-            if (state.isQueued()
+            if ((state.isQueued() || !state.difference().isEmpty())
                     && link.metadata()
                             .setting(link.bucket().name(), BucketSetting.REPLICATION)
                             .filter(link.document()::equals)
                             .isPresent()) {
-                record(version, ReplicationStatus.EXCLUDED);
+                conclude(version, ReplicationStatus.EXCLUDED, "", CurrentAtTarget.ASSUMED);
             }
             return;
         }
 
-        String known =
-                link.target().keepsIds()
-                                && (scope.includes(Scope.DELIVERED) || receiptOf(version) != null)
-                        ? version.name().text()
-                        : receiptOf(version);
-        if (known != null && writer.update(version, known)) {
-            received(version, ReplicationStatus.COMPLETED, known);
-            return;
+        String known = knownCopy(version);
+        if (known != null && isUndeleted(version)) {
+            // The marker stays at the target, because nothing is ever removed there.
+            writer.revokeGrants(version, known);
+        } else if (known != null) {
+            Optional<Set<Attribute>> changed =
+                    isReplaced(version, known)
+                            ? Optional.of(Set.of())
+                            : writer.update(version, known);
+            if (changed.isPresent()) {
+                received(version, ReplicationStatus.COMPLETED, known);
+                check(version, known, isReplica ? Set.of() : changed.get());
+                return;
+            }
+            if (!scope.includes(Scope.DELIVERED)) {
+                // It may have been purged there, which a change of its attributes must not undo.
+                except(version, "its copy was deleted at the target");
+                return;
+            }
         }
         // An interrupted copy must not be taken for the complete one that the target has lost.
         if (isHeldBack || !state.target().isEmpty()) {
             requeue(version);
         }
-        if (!isHeldBack || state.status() == ReplicationStatus.REPLICA) {
+        if (!isHeldBack || isReplica) {
             send(updated(version), rule);
         }
     }
 
+    /** Returns the id that a version's copy has if it exists, or null if none has been written. */
+    private @Nullable String knownCopy(ListedVersion version) throws IOException {
+        String receipt = receiptOf(version);
+        if (link.target().keepsIds()) {
+            return receipt != null || scope.includes(Scope.DELIVERED)
+                    ? version.name().text()
+                    : null;
+        }
+        // An ordinary write is spared the listing.
+        boolean mayBeImported =
+                scope.includes(Scope.EXISTING) || version.modifiedMs() <= link.document().atMs();
+        String twin = receipt == null && mayBeImported ? twinOf(version) : null;
+        if (twin == null) {
+            return receipt;
+        }
+        received(version, ReplicationStatus.PENDING, twin);
+        return twin;
+    }
+
+    /**
+     * Returns the id of the target's version that this one was migrated from, if there is one. It
+     * has the same time and ETag, and follows the copy of the previous version.
+     */
+    private @Nullable String twinOf(ListedVersion version) throws IOException {
+        ListedVersion previous = delivered;
+        if (previous != null && previous.sequence() >= version.sequence()) {
+            return null;
+        }
+        if (atTarget == null) {
+            atTarget = ListingPage.oldestFirst(link.to().versionsOf(key));
+        }
+        Stream<ListedKeyVersion> later = atTarget.stream();
+        if (previous != null) {
+            String previousId = stateOf(previous).remoteVersion();
+            later = later.dropWhile(one -> !previousId.equals(one.id())).skip(1);
+        }
+        return later.filter(ReplicaWriter.original(version)::isSameAs)
+                .findFirst()
+                .map(ListedKeyVersion::id)
+                .orElse(null);
+    }
+
+    /** Returns whether another store still hides an object whose delete marker was removed here. */
+    private boolean isUndeleted(ListedVersion version) throws IOException {
+        return stateOf(version).current() == CurrentAtTarget.UNCHECKED
+                && !link.target().keepsIds()
+                && !version.deleteMarker()
+                && writer.current(key) == null;
+    }
+
+    /** Returns whether a later version has taken the only place that the target has for the key. */
+    private boolean isReplaced(ListedVersion version, String remoteId) {
+        return remoteId.equals(ReplicaWriter.UNVERSIONED)
+                && delivered != null
+                && delivered.sequence() > version.sequence();
+    }
+
+    /** Records how a copy differs. Clients may have written at the target, so nothing is undone. */
+    private void check(ListedVersion version, String remoteId, Set<Attribute> changed)
+            throws IOException {
+        String exception = "";
+        if (!changed.isEmpty()) {
+            exception = "its copy differs in the " + RemoteVersion.labels(changed);
+        } else if (remoteId.equals(ReplicaWriter.UNVERSIONED) && version.sizeBytes() > 0) {
+            exception = "the target keeps only the newest version of this key";
+        }
+        boolean isHidden = version.latest() && !writer.isCurrent(version, remoteId);
+        conclude(
+                version,
+                ReplicationStatus.COMPLETED,
+                exception,
+                isHidden ? CurrentAtTarget.DIFFERENT : CurrentAtTarget.ASSUMED);
+    }
+
+    /** Checks whether a replica's original is current, if the target is where it came from. */
+    private void checkReplica(ListedVersion version) throws IOException {
+        String id = version.name().text();
+        boolean isHidden =
+                link.target().keepsIds()
+                        && !writer.isCurrent(version, id)
+                        && link.to().versionsOf(key).stream().anyMatch(one -> id.equals(one.id()));
+        conclude(
+                version,
+                ReplicationStatus.REPLICA,
+                "",
+                isHidden ? CurrentAtTarget.DIFFERENT : CurrentAtTarget.ASSUMED);
+    }
+
     private void send(ListedVersion version, ReplicationRules.Rule rule) throws IOException {
         if (link.target().keepsIds()) {
+            String id = version.name().text();
             writer.sendReplica(version, rule);
-            received(version, ReplicationStatus.COMPLETED, version.name().text());
+            received(version, ReplicationStatus.COMPLETED, id);
+            // It keeps its position, so it can arrive below a version that the target has.
+            if (scope.includes(Scope.DELIVERED) || !isSettled(stateOf(updated(version)))) {
+                check(version, id, Set.of());
+            }
             return;
         }
         ListedVersion newest = delivered;
-        if (newest != null && newest.sequence() > version.sequence()) {
+        boolean isLate = newest != null && newest.sequence() > version.sequence();
+        if (newest != null && isLate) {
             // Another store can only append, so the newest version must follow this one again.
             // No later revocation would reach its first copy.
             writer.revokeGrants(newest, stateOf(newest).remoteVersion());
@@ -227,22 +377,35 @@ final class KeyReplication {
         }
         String previousId =
                 appendedId != null || newest == null ? appendedId : stateOf(newest).remoteVersion();
-        writer.append(
-                version,
-                rule,
-                previousId,
-                id -> {
-                    appendedId = id;
-                    received(version, ReplicationStatus.PENDING, id);
-                });
-        record(version, ReplicationStatus.COMPLETED);
+        try {
+            writer.append(
+                    version,
+                    rule,
+                    previousId,
+                    id -> {
+                        appendedId = id;
+                        received(version, ReplicationStatus.PENDING, id);
+                    });
+        } catch (IOException e) {
+            if (newest != null && isLate && appendedId == null && Refusals.isPermanent(e)) {
+                // Nothing was written, so the first copy stays the newest, and regains its grants.
+                received(newest, ReplicationStatus.PENDING, stateOf(newest).remoteVersion());
+            }
+            throw e;
+        }
+        if (ReplicaWriter.UNVERSIONED.equals(appendedId)) {
+            check(version, ReplicaWriter.UNVERSIONED, Set.of());
+        } else {
+            conclude(version, ReplicationStatus.COMPLETED, "", CurrentAtTarget.ASSUMED);
+        }
+    }
+
+    private static boolean isSettled(ReplicationState state) {
+        return !state.isQueued() && state.difference().isEmpty();
     }
 
     private void received(ListedVersion version, ReplicationStatus status, String id) {
-        record(
-                version,
-                new ReplicationState(
-                        status, stateOf(version).revision(), link.target().receipt(), id, null));
+        record(version, stateWith(version, status).withCopy(link.target().receipt(), id));
         if (delivered == null || delivered.sequence() <= version.sequence()) {
             delivered = updated(version);
         }
@@ -268,8 +431,8 @@ final class KeyReplication {
                 && rule.isPresent()
                 && row.version().attributes().encryption()
                         instanceof Encryption.CustomerKeyEncryption) {
-            throw new ProtocolException(
-                    "an object with a customer key (SSE-C) cannot be read; exclude it with a filter");
+            throw new UncopyableVersionException(
+                    "an object with a customer key (SSE-C) cannot be read");
         }
         return rule;
     }
@@ -288,13 +451,28 @@ final class KeyReplication {
         return listed.withReplication(recorded.getOrDefault(listed.sequence(), stateOf(listed)));
     }
 
-    private void record(ListedVersion version, ReplicationStatus status) {
-        record(version, stateOf(updated(version)).with(status, stateOf(version).revision()));
+    private ReplicationState stateWith(ListedVersion version, ReplicationStatus status) {
+        return stateOf(updated(version)).with(status, stateOf(version).revision());
+    }
+
+    /** Records the outcome of an attempt. A replica keeps its status. */
+    private void conclude(
+            ListedVersion version,
+            ReplicationStatus status,
+            String exception,
+            CurrentAtTarget current) {
+        boolean isReplica = stateOf(version).status() == ReplicationStatus.REPLICA;
+        record(
+                version,
+                stateWith(version, isReplica ? ReplicationStatus.REPLICA : status)
+                        .withException(exception)
+                        .withCurrent(current));
     }
 
     private void record(ListedVersion version, ReplicationState next) {
         if (next.equals(stateOf(updated(version)))
-                || stateOf(version).status() == ReplicationStatus.REPLICA) {
+                || (stateOf(version).status() == ReplicationStatus.REPLICA
+                        && next.status() != ReplicationStatus.REPLICA)) {
             return;
         }
         recorded.put(version.sequence(), next);

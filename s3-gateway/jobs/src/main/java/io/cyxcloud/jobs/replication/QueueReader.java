@@ -26,6 +26,8 @@ final class QueueReader {
     private Bytes cursor = Bytes.EMPTY;
     private boolean retries;
     private boolean hasFailures;
+    private boolean isEmpty;
+    private long exceptionCount;
     private long nextPassNs = System.nanoTime();
     private long retryNs = System.nanoTime();
     private long retrySeconds = 1;
@@ -48,6 +50,8 @@ final class QueueReader {
         UnreplicatedResponse page =
                 metadata.unreplicated(new FindUnreplicated(partition, bucket, cursor, PAGE));
         hasFailures = page.failedCount() > 0;
+        exceptionCount = page.exceptionCount();
+        isEmpty = page.total().objectCount() == 0;
         cursor =
                 retries || page.failedCount() < page.total().objectCount()
                         ? page.next()
@@ -66,5 +70,13 @@ final class QueueReader {
 
     boolean hasFailures() {
         return hasFailures;
+    }
+
+    boolean isEmpty() {
+        return isEmpty;
+    }
+
+    long exceptionCount() {
+        return exceptionCount;
     }
 }

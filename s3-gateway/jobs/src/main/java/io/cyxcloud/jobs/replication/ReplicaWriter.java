@@ -9,6 +9,7 @@ import io.cyxcloud.jobs.copy.CopiedVersion;
 import io.cyxcloud.jobs.copy.CopyContext;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.copy.RemoteVersion;
+import io.cyxcloud.jobs.copy.UncopyableVersionException;
 import io.cyxcloud.jobs.copy.VersionCopier;
 import io.cyxcloud.jobs.copy.VersionReader;
 import io.cyxcloud.jobs.copy.Written;
@@ -17,19 +18,25 @@ import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.placement.api.query.ListedVersion;
 import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.StorageClasses;
 import io.cyxcloud.s3.replication.core.ReplicationRules;
 import io.cyxcloud.s3.request.ImportHeaders;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes single versions to a replication target. Blocking and thread-safe. */
 record ReplicaWriter(KeyReplication.Link link) {
+    /** The id of a copy that the next one replaces, as in MinIO if the key ends with a slash. */
+    static final String UNVERSIONED = "";
+
     private static final int LISTED_MAX = 20;
     private static final String VERSION_ID = "x-amz-version-id";
     private static final Set<Attribute> METADATA =
@@ -40,28 +47,32 @@ record ReplicaWriter(KeyReplication.Link link) {
     }
 
     /**
-     * Brings the mutable attributes of a copy up to date, and returns false if the target lacks it.
-     * Throws if a difference remains.
+     * Brings the mutable attributes of a copy up to date. Throws if one of them is not kept.
+     *
+     * @return the attributes that were changed at the target; empty if it lacks the copy
      */
-    boolean update(ListedVersion version, String remoteId) throws IOException {
+    Optional<Set<Attribute>> update(ListedVersion version, String remoteId) throws IOException {
         if (version.deleteMarker()
                 && !link.target().keepsIds()
                 && remoteId.equals(VersionName.NULL_TEXT)) {
-            return true; // It hid nothing there, and was not written.
+            return Optional.of(Set.of()); // It hid nothing there, and was not written.
         }
+        ListedKeyVersion wanted = listed(version, remoteId);
         Headers found;
         try {
-            found = link.to().client().call(link.to().request("HEAD", listed(version, remoteId)));
+            found = link.to().client().call(link.to().request("HEAD", wanted));
         } catch (RejectedRequestException e) {
             if (e.status() == 404 || e.status() == 405) {
-                return version.deleteMarker() && e.status() == 405;
+                return version.deleteMarker() && e.status() == 405
+                        ? Optional.of(Set.of())
+                        : Optional.empty();
             }
             throw e;
         }
-        ListedKeyVersion copy = RemoteBucket.described(version.key(), remoteId, found);
+        ListedKeyVersion copy = RemoteBucket.described(version.key(), wanted.id(), found);
         if (version.deleteMarker()
                 || (link.target().keepsIds() && !version.etag().equals(copy.etag()))) {
-            return false; // The target has a null version of its own.
+            return Optional.empty(); // The target has a null version of its own.
         }
         VersionCopier copier = copier(Map.of());
         CopiedVersion both = copier.pair(original(version), copy);
@@ -69,8 +80,11 @@ record ReplicaWriter(KeyReplication.Link link) {
         if (state.status() != ReplicationStatus.REPLICA
                 && !(state.status() == ReplicationStatus.COMPLETED
                         && state.remoteVersion().equals(remoteId))) {
-            copier.requireKept(version.key(), both.update(CopiedVersion.MUTABLE));
-        } else if (both.original()
+            copier.requireKept(both, both.update(CopiedVersion.MUTABLE));
+            return Optional.of(Set.of());
+        }
+        Set<Attribute> changed = both.differences();
+        if (both.original()
                 .annotations()
                 .entrySet()
                 .containsAll(both.copy().annotations().entrySet())) {
@@ -84,10 +98,44 @@ record ReplicaWriter(KeyReplication.Link link) {
             if (both.original().hasAttachments()) {
                 Set<Attribute> lost = both.update(due);
                 lost.retainAll(due);
-                copier.requireKept(version.key(), lost);
+                copier.requireKept(both, lost);
+                changed.removeAll(due);
             }
         }
-        return true;
+        changed.removeAll(both.copy().denied());
+        changed.remove(Attribute.CHECKSUMS);
+        return Optional.of(changed);
+    }
+
+    /** Returns whether reading the key at the target has the same result as reading this version. */
+    boolean isCurrent(ListedVersion version, String remoteId) throws IOException {
+        ListedKeyVersion current = current(version.key());
+        if (current == null || version.deleteMarker()) {
+            return current == null && version.deleteMarker();
+        }
+        return remoteId.equals(UNVERSIONED)
+                ? current.sizeBytes() == version.sizeBytes()
+                : remoteId.equals(Objects.toString(current.id(), VersionName.NULL_TEXT));
+    }
+
+    /** Returns the key's current object at the target, or null if it has none. */
+    @Nullable ListedKeyVersion current(String key) throws IOException {
+        try {
+            Headers head = link.to().head(key);
+            return head == null ? null : RemoteBucket.described(key, head.first(VERSION_ID), head);
+        } catch (RejectedRequestException e) {
+            if (e.status() != 400) {
+                throw e;
+            }
+            // Unlike a HEAD, a listing says why it fails, and shows an object with a customer key.
+            return latest(key).filter(one -> !one.marker()).orElse(null);
+        }
+    }
+
+    private Optional<ListedKeyVersion> latest(String key) throws IOException {
+        return link.to().page(key, Map.of(), LISTED_MAX).versions().stream()
+                .filter(one -> one.latest() && one.key().equals(key))
+                .findFirst();
     }
 
     /** Writes a version to a CyxCloud bucket, with its id, time and position. Idempotent. */
@@ -103,7 +151,7 @@ record ReplicaWriter(KeyReplication.Link link) {
                                             ImportHeaders.REPLICA,
                                             version.sequence() + " " + id));
         } catch (RejectedRequestException e) {
-            if (e.status() != 412 || !update(version, id)) {
+            if (e.status() != 412 || update(version, id).isEmpty()) {
                 throw e;
             }
         }
@@ -123,9 +171,10 @@ record ReplicaWriter(KeyReplication.Link link) {
             Consumer<String> onReceipt)
             throws IOException {
         String key = version.key();
-        Headers head = link.to().head(key);
-        ListedKeyVersion current =
-                head == null ? null : RemoteBucket.described(key, head.first(VERSION_ID), head);
+        if (key.startsWith("/")) {
+            requireLeadingSlashes();
+        }
+        ListedKeyVersion current = current(key);
         if (version.deleteMarker()) {
             onReceipt.accept(hide(key, current));
             return;
@@ -139,19 +188,61 @@ record ReplicaWriter(KeyReplication.Link link) {
             CopiedVersion both = copier.pair(original(version), current);
             if (Collections.disjoint(METADATA, both.differences())) {
                 onReceipt.accept(current.id());
-                copier.requireKept(key, both.update(CopiedVersion.MUTABLE));
+                copier.requireKept(both, both.update(CopiedVersion.MUTABLE));
                 return;
             }
         }
         RemoteVersion original = copier.read(original(version));
-        Written written =
-                onTopOf(current, "PUT", condition -> copier.write(original, key, condition));
-        if (written.id() == null || written.id().equals(VersionName.NULL_TEXT)) {
+        Written written = onTopOf(current, "PUT", condition -> write(original, rule, condition));
+        String id = Objects.toString(written.id(), VersionName.NULL_TEXT);
+        boolean hasId = !id.equals(VersionName.NULL_TEXT);
+        if (!hasId && !link.to().isVersioningEnabled()) {
             throw new ProtocolException(
                     "the target gave it no version id; enable versioning there");
         }
-        onReceipt.accept(written.id());
+        onReceipt.accept(hasId ? id : UNVERSIONED);
         copier.finish(original, key, written);
+    }
+
+    /** MinIO drops a key's leading slash, and so writes another key. It rejects the key "/". */
+    private void requireLeadingSlashes() throws IOException {
+        try {
+            var _ = link.to().head("/");
+        } catch (RejectedRequestException e) {
+            if (e.status() != 400) {
+                throw e;
+            }
+            if (latest("/").isEmpty()) {
+                throw new UncopyableVersionException("the target has no keys that begin with /");
+            }
+        }
+    }
+
+    /** Replaces a storage class that the target lacks with STANDARD, unless the rule names it. */
+    private Written write(
+            RemoteVersion original, ReplicationRules.Rule rule, Map<String, String> condition)
+            throws IOException {
+        String key = original.listed().key();
+        String storageClass = original.attributes().storageClass();
+        Set<String> missing = link.to().client().missingFeatures();
+        if (!missing.contains(storageClass)) {
+            try {
+                return copier(rule.headers()).write(original, key, condition);
+            } catch (RejectedRequestException e) {
+                if (!e.code().equals("InvalidStorageClass")
+                        || rule.headers().containsKey(StorageClasses.HEADER)) {
+                    throw e;
+                }
+            }
+            missing.add(storageClass);
+            link.ledger()
+                    .copyContext()
+                    .notes()
+                    .accept(key, "the target has no class " + storageClass + "; using STANDARD");
+        }
+        Map<String, String> overrides = new HashMap<>(rule.headers());
+        overrides.putIfAbsent(StorageClasses.HEADER, "STANDARD");
+        return copier(overrides).write(original, key, condition);
     }
 
     /**
@@ -159,9 +250,8 @@ record ReplicaWriter(KeyReplication.Link link) {
      */
     private String hide(String key, @Nullable ListedKeyVersion current) throws IOException {
         if (current == null) {
-            return link.to().page(key, Map.of(), LISTED_MAX).versions().stream()
-                    .filter(one -> one.latest() && one.marker() && one.key().equals(key))
-                    .findFirst()
+            return latest(key)
+                    .filter(ListedKeyVersion::marker)
                     .map(ListedKeyVersion::id)
                     .orElse(VersionName.NULL_TEXT);
         }
@@ -220,14 +310,14 @@ record ReplicaWriter(KeyReplication.Link link) {
                 link.from(), link.to(), AttributePath.REPLICATE, overrides, context);
     }
 
-    private static ListedKeyVersion original(ListedVersion version) {
+    static ListedKeyVersion original(ListedVersion version) {
         return listed(version, version.position().text());
     }
 
     private static ListedKeyVersion listed(ListedVersion version, String id) {
         return new ListedKeyVersion(
                 version.key(),
-                id,
+                id.equals(UNVERSIONED) ? null : id,
                 version.deleteMarker(),
                 version.latest(),
                 version.etag(),

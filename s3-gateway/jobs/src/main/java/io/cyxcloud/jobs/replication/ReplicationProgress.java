@@ -6,20 +6,28 @@ import io.cyxcloud.events.job.JobSpec;
 import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.ExceptedVersion;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.query.Unreplicated;
+import io.cyxcloud.placement.listing.core.Listing;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * How far a bucket's replication has come.
  *
  * @param recoveryPointMs every write that the rules select, and that was acknowledged before this
- *     time, is at the target, Unix ms; 0 while existing versions may be missing
+ *     time, is at the target or is an exception, Unix ms; 0 while existing versions may be missing
  * @param pendingVersions includes delete markers and failed versions
+ * @param exceptionCount the number of versions that the recovery point does not cover
+ * @param exceptions the first of them, by key
  * @param scannedKeys the progress of the comparison
  * @param atMs when this was read, Unix ms
  */
@@ -32,6 +40,8 @@ public record ReplicationProgress(
         long pendingVersions,
         long pendingBytes,
         long failedVersions,
+        long exceptionCount,
+        List<ExceptedVersion> exceptions,
         long scannedKeys,
         long rate,
         String problem,
@@ -57,12 +67,18 @@ public record ReplicationProgress(
         boolean isCompared = scan.filter(ReplicationTarget.Scan::done).isPresent();
         StoredSize pending = StoredSize.NONE;
         long failed = 0;
+        long exceptionCount = 0;
+        List<ExceptedVersion> exceptions = new ArrayList<>();
         for (int partition = 0; partition < metadata.objectPartitions(); partition++) {
             UnreplicatedResponse queue =
                     metadata.unreplicated(
                             new FindUnreplicated(partition, spec.bucket(), Bytes.EMPTY, 1));
             pending = pending.plus(queue.total());
             failed += queue.failedCount();
+            if (scan.isPresent()) {
+                exceptionCount += queue.exceptionCount();
+                exceptions.addAll(queue.exceptions());
+            }
             for (Unreplicated oldest : queue.versions()) {
                 pointMs = Math.min(pointMs, oldest.sinceMs());
             }
@@ -84,6 +100,11 @@ public record ReplicationProgress(
                 pending.objectCount(),
                 pending.sizeBytes(),
                 failed,
+                exceptionCount,
+                exceptions.stream()
+                        .sorted(Comparator.comparing(ExceptedVersion::key, Listing::compareUtf8))
+                        .limit(UnreplicatedResponse.EXCEPTIONS_MAX)
+                        .toList(),
                 scan.map(ReplicationTarget.Scan::count).orElse(0L),
                 job.rate(),
                 isCompared && pending.objectCount() == 0 ? "" : problem,
@@ -95,11 +116,21 @@ public record ReplicationProgress(
         return state == State.COMPARING || (state == State.COMPARED && pendingVersions > 0);
     }
 
+    /** Returns whether a job has work, or a saved failure or count that may be out of date. */
+    public static boolean needsWorker(Metadata metadata, JobRow job) {
+        ReplicationProgress now = read(metadata, job);
+        return now.hasWork()
+                || !job.progress().problem().isEmpty()
+                || !ReplicationTarget.Scan.of(job)
+                        .trouble()
+                        .equals(new Trouble(0, now.exceptionCount()));
+    }
+
     /** Returns one line for an operator. */
     public String describe() {
         return String.format(
                 Locale.ROOT,
-                "%s -> %s/%s: %s%s; %,d versions pending (%,d bytes), %,d failed%s",
+                "%s -> %s/%s: %s%s; %,d versions pending (%,d bytes), %,d failed%s%s",
                 bucket,
                 endpoint,
                 targetBucket,
@@ -114,6 +145,17 @@ public record ReplicationProgress(
                 pendingVersions,
                 pendingBytes,
                 failedVersions,
-                problem.isEmpty() ? "" : "; " + problem);
+                problem.isEmpty() ? "" : "; " + problem,
+                exceptionCount == 0 ? "" : "; " + describeExceptions());
+    }
+
+    private String describeExceptions() {
+        return exceptions.stream()
+                .map(one -> "%s (version %s): %s".formatted(one.key(), one.versionId(), one.reason()))
+                .collect(
+                        Collectors.joining(
+                                "; ",
+                                Trouble.exceptions(exceptionCount) + ": ",
+                                exceptionCount > exceptions.size() ? "; ..." : ""));
     }
 }

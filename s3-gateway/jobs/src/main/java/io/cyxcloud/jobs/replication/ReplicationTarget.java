@@ -23,12 +23,19 @@ public record ReplicationTarget(String endpoint, String bucket, boolean keepsIds
      * @param after the last finished key
      * @param count the number of compared keys
      * @param summary the replication's latest failure; empty if there is none
+     * @param trouble what the worker last saw
      */
     public record Scan(
-            String rules, Scope scope, String after, long count, boolean done, String summary)
+            String rules,
+            Scope scope,
+            String after,
+            long count,
+            boolean done,
+            String summary,
+            Trouble trouble)
             implements JobWork.Cursor {
         public static Scan start(Scope scope) {
-            return new Scan("", scope, "", 0, false, "");
+            return new Scan("", scope, "", 0, false, "", Trouble.NONE);
         }
 
         /**
@@ -44,7 +51,7 @@ public record ReplicationTarget(String endpoint, String bucket, boolean keepsIds
             String revision = current.atMs() + ":" + Arrays.hashCode(current.document().toArray());
             return rules.equals(revision)
                     ? this
-                    : new Scan(revision, done ? Scope.EXISTING : scope, "", 0, false, "");
+                    : new Scan(revision, done ? Scope.EXISTING : scope, "", 0, false, "", trouble);
         }
     }
 

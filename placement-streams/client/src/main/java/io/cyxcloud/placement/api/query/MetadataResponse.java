@@ -388,11 +388,21 @@ public sealed interface MetadataResponse {
      * @param total all waiting versions and delete markers of the bucket in this partition
      * @param failedCount how many of them have failed
      * @param next the cursor of the next page; empty on the last
+     * @param exceptions the bucket's first exceptions in this partition, by key
+     * @param exceptionCount the number of all its exceptions in this partition
      */
     record UnreplicatedResponse(
-            List<Unreplicated> versions, StoredSize total, long failedCount, Bytes next)
+            List<Unreplicated> versions,
+            StoredSize total,
+            long failedCount,
+            Bytes next,
+            List<ExceptedVersion> exceptions,
+            long exceptionCount)
             implements MetadataResponse {
+        public static final int EXCEPTIONS_MAX = 20;
+
         public UnreplicatedResponse {
+            exceptions = List.copyOf(exceptions);
             versions = List.copyOf(versions);
         }
     }

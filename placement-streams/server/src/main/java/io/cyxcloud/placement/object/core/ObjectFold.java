@@ -33,6 +33,7 @@ import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CurrentAtTarget;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.ReplicationStatus;
 import io.cyxcloud.events.value.VersionId;
@@ -65,7 +66,7 @@ public final class ObjectFold {
     private ObjectFold() {}
 
     public static ObjectState apply(ObjectState state, ObjectEvent event) {
-        ObjectState after = markChanged(applyToRows(state, event), event);
+        ObjectState after = markCurrent(state, markChanged(applyToRows(state, event), event));
         return state.writeCount() > 0 && !Objects.equals(currentId(state), currentId(after))
                 ? after.withWriteCount(state.writeCount() + 1)
                 : after;
@@ -303,6 +304,36 @@ public final class ObjectFold {
                             known.revision() + 1);
                 };
         return sequence < 0 ? state : updateReplication(state, sequence, change);
+    }
+
+    /**
+     * Queues a version that has become current because a newer one was deleted, since the target
+     * keeps that one. What was known about a version's being current ends when it is superseded.
+     */
+    private static ObjectState markCurrent(ObjectState before, ObjectState after) {
+        VersionRow former = before.newest();
+        VersionRow newest = after.newest();
+        if (former == null || newest == null || former.sequence() == newest.sequence()) {
+            return after;
+        }
+        if (former.sequence() < newest.sequence()) {
+            return ReplicationState.orNone(former.replication()).current() == CurrentAtTarget.ASSUMED
+                    ? after
+                    : updateReplication(
+                            after,
+                            former.sequence(),
+                            known -> known.withCurrent(CurrentAtTarget.ASSUMED));
+        }
+        ReplicationStatus status = ReplicationState.orNone(newest.replication()).status();
+        if (!after.rules().replicated() || status == ReplicationStatus.EXCLUDED) {
+            return after;
+        }
+        return updateReplication(
+                after,
+                newest.sequence(),
+                known ->
+                        known.with(status, known.revision() + 1)
+                                .withCurrent(CurrentAtTarget.UNCHECKED));
     }
 
     private static ObjectState updateReplication(

@@ -15,6 +15,7 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ReplicationRecorded;
 import io.cyxcloud.events.object.ReplicaOrigin;
 import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.value.CurrentAtTarget;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.ReplicationStatus;
 import io.cyxcloud.events.value.VersionId;
@@ -44,14 +45,28 @@ public final class ReplicationDecider {
             return rejected(Rejection.NO_SUCH_VERSION, command.version().text());
         }
         ReplicationState known = ReplicationState.orNone(row.replication());
-        ReplicationState next =
-                known.revision() == command.state().revision()
-                        ? command.state()
-                        : command.state().with(ReplicationStatus.PENDING, known.revision());
-        return known.status() == ReplicationStatus.REPLICA || next.equals(known)
+        ReplicationState next = merged(known, command.state());
+        if (!row.equals(state.newest())) {
+            next = next.withCurrent(CurrentAtTarget.ASSUMED);
+        }
+        return next.equals(known)
                 ? Decision.reply(new ObjectAccepted())
                 : Decision.of(
                         new ObjectAccepted(), recorded(command, row.sequence(), row.id(), next));
+    }
+
+    /** A version that has changed since the worker read it stays queued. A replica stays one. */
+    private static ReplicationState merged(ReplicationState known, ReplicationState reported) {
+        boolean isStale = known.revision() != reported.revision();
+        if (known.status() == ReplicationStatus.REPLICA) {
+            return isStale
+                    ? known
+                    : known.withException(reported.exception()).withCurrent(reported.current());
+        }
+        return isStale
+                ? reported.with(ReplicationStatus.PENDING, known.revision())
+                        .withCurrent(known.current())
+                : reported;
     }
 
     /** Returns the condition of an import or a replica, or null for any other command. */
@@ -118,7 +133,7 @@ public final class ReplicationDecider {
                         command,
                         sequence,
                         added.id(),
-                        new ReplicationState(ReplicationStatus.REPLICA, 0, "", "", origin.name())));
+                        ReplicationState.of(ReplicationStatus.REPLICA, origin.name())));
         return new Decision<>(
                 events,
                 decision.reply() instanceof ObjectWritten written && added instanceof ObjectRow row

@@ -77,7 +77,7 @@ public final class SharedObjects {
      */
     public static ObjectRow knownAs(ObjectRow row, VersionName name) {
         return row.withReplication(
-                new ReplicationState(ReplicationStatus.EXCLUDED, 0, "", "", name));
+                ReplicationState.of(ReplicationStatus.EXCLUDED, name));
     }
 
     /** Commits a version with annotations that share the texts of another version's. */
