@@ -24,6 +24,8 @@ import io.cyxcloud.events.disk.RoleReport;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.IntegrityEvent;
 import io.cyxcloud.events.integrity.IntegrityState;
+import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -35,6 +37,7 @@ import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.jobs.replication.Trouble;
 import io.cyxcloud.machine.log.BrokerDisks;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.ObjectCount;
@@ -418,7 +421,13 @@ public final class ClusterStatusReader implements AutoCloseable {
     }
 
     private static List<Alert> partitionAlerts(Metadata from) {
-        return from.counts().alerts(from.objectPartitions(), from.chunkPartitions());
+        List<Alert> alerts =
+                new ArrayList<>(
+                        from.counts().alerts(from.objectPartitions(), from.chunkPartitions()));
+        for (JobRow job : from.counts().jobs(JobKind.REPLICATION.id(""))) {
+            alerts.addAll(Trouble.alerts(job, System.currentTimeMillis()));
+        }
+        return alerts;
     }
 
     private Count count(Metadata from) throws ExecutionException, InterruptedException {

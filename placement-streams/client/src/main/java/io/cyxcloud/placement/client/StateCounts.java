@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.client;
 
 import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.MetadataRoute;
@@ -10,11 +11,13 @@ import io.cyxcloud.placement.api.query.MetadataQuery;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindAlerts;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindChunkCounts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectCounts;
 import io.cyxcloud.placement.api.query.MetadataResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.AlertsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.JobsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectCountsResponse;
 import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.query.ObjectCount;
@@ -35,6 +38,8 @@ import java.util.stream.Stream;
  * their time counting. Calls block. Thread-safe.
  */
 public final class StateCounts implements AutoCloseable {
+    private static final int PAGE_JOBS = 500;
+
     private final RetryingQueryClient client;
     private final Duration deadline;
 
@@ -110,6 +115,26 @@ public final class StateCounts implements AutoCloseable {
                         BucketsResponse.class,
                         Deadline.in(deadline))
                 .totalCount();
+    }
+
+    /**
+     * Returns the jobs whose ids have a prefix.
+     *
+     * @throws io.cyxcloud.placement.api.MetadataUnavailableException if there is no response within
+     *     the deadline
+     */
+    public List<JobRow> jobs(String prefix) {
+        Deadline until = Deadline.in(deadline);
+        List<JobRow> jobs = new ArrayList<>();
+        JobsResponse page;
+        do {
+            String after = jobs.isEmpty() ? "" : jobs.getLast().id();
+            page =
+                    client.query(
+                            new FindJobs(prefix, after, false, PAGE_JOBS), JobsResponse.class, until);
+            jobs.addAll(page.rows());
+        } while (page.truncated());
+        return jobs;
     }
 
     /**
