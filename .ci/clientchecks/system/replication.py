@@ -17,6 +17,7 @@ def replication_checks(boto3, primary, work):
         check("replication: kills of all sides, failover and failback", test.kills)
         check("replication: a resync keeps the newest version current", test.resync)
         standby.kill()
+        check("replication: back to the MinIO of a migration, which cannot hold everything", test.way_back)
 
 
 def cli(store, *arguments):
@@ -26,6 +27,11 @@ def cli(store, *arguments):
 def recovery_points(store):
     jobs = store.admin("jobs?prefix=replication")["jobs"]
     return {job["result"]["bucket"]: job["result"]["recoveryPointMs"] for job in jobs}
+
+
+def exceptions(store):
+    jobs = store.admin("jobs?prefix=replication")["jobs"]
+    return [one["key"] for job in jobs for one in job["result"]["exceptions"]]
 
 
 def catch_up(store):
@@ -136,5 +142,39 @@ class Replication:
         catch_up(self.primary)
         require_equal([etag for key, etag in self.minio.etags("to-minio") if key == "lost"], [new, old, new])
         require_equal([one for one in versions(self.minio, "to-minio") if one[0] != "lost"], others)
+        require_equal(exceptions(self.primary), [])
         for bucket in self.targets:
             self.primary.admin("replication/remove", bucket=bucket)
+
+    def way_back(self):
+        primary, bucket = self.primary, "way-back"
+        new, old = primary.s3, self.minio.s3
+        old.create_bucket(Bucket=bucket)
+        old.put_bucket_versioning(Bucket=bucket, VersioningConfiguration={"Status": "Enabled"})
+        for body in (b"1", b"2", b"2"):
+            old.put_object(Bucket=bucket, Key="migrated", Body=body)
+        migrate = ["migrate", "start", bucket, "--source-endpoint", self.minio.endpoint, "--endpoint", primary.endpoint]
+        run(CYXCLOUD, *migrate, env=primary.command_env)
+        before = versions(self.minio, bucket, "VersionId")
+        cli(primary, "add", bucket, "--target-endpoint", self.minio.endpoint)
+        catch_up(primary)
+        require_equal(versions(self.minio, bucket, "VersionId"), before)
+
+        for key in ("folder/", "folder/", "a//b", "/migrated", "undeleted", "deleted"):
+            new.put_object(Bucket=bucket, Key=key)
+        new.put_object(Bucket=bucket, Key="cold", StorageClass="STANDARD_IA")
+        new.put_object(Bucket=bucket, Key="secret", SSECustomerAlgorithm="AES256", SSECustomerKey="k" * 32)
+        new.put_object(Bucket=bucket, Key="secret")
+        marker = new.delete_object(Bucket=bucket, Key="undeleted")["VersionId"]
+        catch_up(primary)
+        new.delete_object(Bucket=bucket, Key="undeleted", VersionId=marker)
+        catch_up(primary)
+        old.delete_object(Bucket=bucket, Key="deleted")
+        primary.admin("replication/resync", bucket=bucket, replicas=False)
+        catch_up(primary)
+        require_equal(exceptions(primary), ["/migrated", "a//b", "deleted", "secret"])
+        current = {one["Key"] for one in old.list_objects_v2(Bucket=bucket)["Contents"]}
+        require_equal(current, {"cold", "folder/", "migrated", "secret", "undeleted"})
+        require_equal([one for one in versions(self.minio, bucket, "VersionId") if one[0] == "migrated"], before)
+        eventually(lambda: require("replication_exceptions" in str(primary.admin("status")["alerts"]), "no alert"))
+        primary.admin("replication/remove", bucket=bucket)

@@ -4,6 +4,8 @@ import static io.cyxcloud.e2e.operations.AdminSession.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.cluster.ClusterApi;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.admin.replication.ReplicationApi;
 import io.cyxcloud.cli.options.AdminJobs;
@@ -14,6 +16,7 @@ import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
 import io.cyxcloud.jobs.migration.RemoteStore;
 import io.cyxcloud.jobs.replication.ReplicationProgress;
 import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.placement.api.query.ExceptedVersion;
 import io.cyxcloud.s3.request.ImportHeaders;
 import io.cyxcloud.s3.tagging.core.Tagging;
 import io.cyxcloud.testkit.cluster.SharedCluster;
@@ -209,7 +212,7 @@ class ReplicationIT {
     }
 
     @Test
-    void anotherStoreRejectsLateWritesAndItsLossesAreFailures() throws Exception {
+    void anotherStoreRejectsLateWritesAndItsLossesAreExceptions() throws Exception {
         enableVersioning();
         root.set(bucket, "", "ownershipControls", ACLS);
         root.put(bucket, "k", "1");
@@ -232,7 +235,8 @@ class ReplicationIT {
         try (S3Relay relay = new S3Relay(root.s3(), hook)) {
             add(relay);
             eventually(() -> assertThat(status(bucket, "k")).isEqualTo("COMPLETED"));
-            assertThat(progress(bucket).failedVersions()).as("without ACLs at the target").isOne();
+            await(bucket);
+            assertThat(exceptions()).as("without ACLs at the target").hasSize(1);
             assertThat(writes)
                     .extracting(S3Request::method)
                     .containsExactly("PUT", "PUT", "DELETE", "PUT");
@@ -264,8 +268,64 @@ class ReplicationIT {
                     .asString(StandardCharsets.UTF_8)
                     .as("a copy that no revocation would reach")
                     .doesNotContain("AllUsers");
+            assertThat(exceptions()).isEmpty();
+
+            removeMarkerAfterItsCopy("plain");
+            assertThat(root.get(other, "plain")).isEqualTo("p");
             remove(bucket);
         }
+    }
+
+    @Test
+    void whatDiffersAtTheTargetIsReportedAndNotUndone() throws Exception {
+        enableVersioning();
+        for (String key : List.of("deleted", "lost", "tagged", "undeleted", "written")) {
+            root.put(bucket, key, "1");
+        }
+        add(bucket, other, false);
+        await(bucket);
+        removeMarkerAfterItsCopy("undeleted");
+        removeNewest(other, "lost");
+        root.set(bucket, "lost", "tagging", Tagging.document(Map.of("a", "b")));
+        await(bucket);
+        assertThat(exceptions()).containsExactly("lost", "undeleted");
+        assertThat(root.versions(other)).extracting(ListedKeyVersion::key).doesNotContain("lost");
+        eventually(() ->
+                assertThat(root.admin().call(ClusterApi.STATUS_REPORT, None.VALUE).report())
+                        .contains("the replication of " + bucket + " has 2 exceptions"));
+
+        root.delete(other, "deleted");
+        root.set(other, "tagged", "tagging", Tagging.document(Map.of("a", "b")));
+        root.put(other, "written", "2");
+        removeNewest(other, "undeleted");
+        root.admin().call(ReplicationApi.RESYNC, new ReplicationApi.Resync(bucket, false));
+        await(bucket);
+        assertThat(exceptions()).containsExactly("deleted", "tagged", "written");
+        assertThat(root.get(other, "written")).isEqualTo("2");
+        root.put(bucket, "deleted", "3");
+        assertThat(exceptions()).containsExactly("tagged", "written");
+        remove(bucket);
+    }
+
+    private void removeMarkerAfterItsCopy(String key) throws IOException {
+        root.delete(bucket, key);
+        await(bucket);
+        removeNewest(bucket, key);
+        await(bucket);
+    }
+
+    private void removeNewest(String name, String key) throws IOException {
+        String id =
+                root.versions(name).stream()
+                        .filter(one -> one.key().equals(key))
+                        .findFirst()
+                        .orElseThrow()
+                        .id();
+        root.s3().call(S3Request.of("DELETE", name, key).with("versionId", id));
+    }
+
+    private List<String> exceptions() throws Exception {
+        return progress(bucket).exceptions().stream().map(ExceptedVersion::key).toList();
     }
 
     private S3Request annotation(String method) {
