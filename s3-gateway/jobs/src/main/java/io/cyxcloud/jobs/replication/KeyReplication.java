@@ -1,20 +1,15 @@
 package io.cyxcloud.jobs.replication;
 
+import static io.cyxcloud.jobs.replication.KeyProgress.stateOf;
+
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.object.Attribute;
 import io.cyxcloud.events.object.Encryption;
-import io.cyxcloud.events.object.ObjectCommand.RecordReplication;
-import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.CurrentAtTarget;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.ReplicationStatus;
-import io.cyxcloud.events.value.RequestOrigin;
-import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.jobs.copy.RemoteBucket;
-import io.cyxcloud.jobs.copy.RemoteVersion;
 import io.cyxcloud.jobs.copy.UncopyableVersionException;
-import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
-import io.cyxcloud.jobs.copy.core.ListingPage;
 import io.cyxcloud.jobs.migration.BucketMigration;
 import io.cyxcloud.jobs.migration.RunLedger;
 import io.cyxcloud.placement.api.Metadata;
@@ -29,13 +24,8 @@ import io.cyxcloud.s3.replication.core.ReplicationRules;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,9 +44,6 @@ final class KeyReplication {
             RemoteBucket to,
             RunLedger ledger) {}
 
-    /** The reason is stored with the version, and the target chooses its text. */
-    private static final int REASON_CHARS_MAX = 200;
-
     /** Bounds memory. A key with more versions is listed several times. */
     private static final int VERSIONS_MAX = 5_000;
 
@@ -64,24 +51,19 @@ final class KeyReplication {
     private final String key;
     private final Scope scope;
     private final ReplicaWriter writer;
-
-    /** The newest version that the target has received. */
-    private @Nullable ListedVersion delivered;
-
-    /** The states that this run has recorded and still needs, by sequence. */
-    private final Map<Long, ReplicationState> recorded = new HashMap<>();
+    private final KeyProgress progress;
+    private final KeyComparison comparison;
 
     /** The id at the target of the version that this run has appended last. */
     private @Nullable String appendedId;
-
-    /** The key's versions in another store, oldest first, once they have been listed. */
-    private @Nullable List<ListedKeyVersion> atTarget;
 
     KeyReplication(Link link, String key, Scope scope) {
         this.link = link;
         this.key = key;
         this.scope = scope;
         this.writer = new ReplicaWriter(link);
+        this.progress = new KeyProgress(link, key);
+        this.comparison = new KeyComparison(link, key, scope, progress);
     }
 
     /**
@@ -98,12 +80,12 @@ final class KeyReplication {
             Deque<ListedVersion> versions = oldestFrom(next);
             hasMore = versions.size() == VERSIONS_MAX;
             for (ListedVersion listed : versions) {
-                ListedVersion version = updated(listed);
+                ListedVersion version = progress.updated(listed);
                 next = version.sequence() + 1;
                 boolean isWaiting =
                         scope == Scope.PENDING
                                 && (stateOf(version).isFailing()
-                                        || (isHeldBack && receiptOf(version) == null));
+                                        || (isHeldBack && progress.receiptOf(version) == null));
                 try {
                     if (!isWaiting && isCompared(link, scope, version)) {
                         replicate(version, isHeldBack);
@@ -113,9 +95,9 @@ final class KeyReplication {
                         problem = Optional.of(key + ": " + e.getMessage());
                     }
                 }
-                version = updated(version);
-                isHeldBack |= stateOf(version).isFailing() && receiptOf(version) == null;
-                recorded.remove(version.sequence());
+                version = progress.updated(version);
+                isHeldBack |= stateOf(version).isFailing() && progress.receiptOf(version) == null;
+                progress.forget(version);
             }
         }
         return problem;
@@ -137,22 +119,14 @@ final class KeyReplication {
         BucketMigration.probe(link.from().client(), link.from().name());
         BucketMigration.probe(link.to().client(), link.to().name());
         if (isPermanent) {
-            except(version, String.valueOf(cause.getMessage()));
+            progress.except(version, String.valueOf(cause.getMessage()));
         } else {
-            conclude(version, ReplicationStatus.FAILED, "", stateOf(updated(version)).current());
+            progress.conclude(version, ReplicationStatus.FAILED, "", stateOf(progress.updated(version)).current());
         }
         return !isPermanent;
     }
 
-    private void except(ListedVersion version, String reason) {
-        conclude(
-                version,
-                ReplicationStatus.FAILED,
-                reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)),
-                CurrentAtTarget.ASSUMED);
-    }
-
-    /** Lists the key, and finds {@link #delivered}. */
+    /** Lists the key, and finds {@link KeyProgress#delivered}. */
     private Deque<ListedVersion> oldestFrom(long sequence) {
         Deque<ListedVersion> found = new ArrayDeque<>();
         // Longer keys follow, so the first page is small.
@@ -163,15 +137,13 @@ final class KeyReplication {
                 if (!version.key().equals(key)) {
                     return found;
                 }
-                if (delivered == null && receiptOf(version) != null) {
-                    delivered = version;
-                }
+                progress.noteListed(version);
                 if (version.sequence() >= sequence) {
                     found.addFirst(version);
                     if (found.size() > VERSIONS_MAX) {
                         found.removeLast();
                     }
-                } else if (delivered != null || link.target().keepsIds()) {
+                } else if (progress.delivered() != null || link.target().keepsIds()) {
                     return found;
                 }
             }
@@ -219,7 +191,7 @@ final class KeyReplication {
         ReplicationState state = stateOf(version);
         boolean isReplica = state.status() == ReplicationStatus.REPLICA;
         if (isReplica && !isResent(link, scope)) {
-            checkReplica(version);
+            comparison.checkReplica(version);
             return;
         }
         ReplicationRules.Rule rule =
@@ -234,146 +206,58 @@ final class KeyReplication {
                             .setting(link.bucket().name(), BucketSetting.REPLICATION)
                             .filter(link.document()::equals)
                             .isPresent()) {
-                conclude(version, ReplicationStatus.EXCLUDED, "", CurrentAtTarget.ASSUMED);
+                progress.conclude(version, ReplicationStatus.EXCLUDED, "", CurrentAtTarget.ASSUMED);
             }
             return;
         }
 
-        String known = knownCopy(version);
-        if (known != null && isUndeleted(version)) {
+        String known = comparison.knownCopy(version);
+        if (known != null && comparison.isUndeleted(version)) {
             // The marker stays at the target, because nothing is ever removed there.
             writer.revokeGrants(version, known);
         } else if (known != null) {
             Optional<Set<Attribute>> changed =
-                    isReplaced(version, known)
+                    comparison.isReplaced(version, known)
                             ? Optional.of(Set.of())
                             : writer.update(version, known);
             if (changed.isPresent()) {
-                received(version, ReplicationStatus.COMPLETED, known);
-                check(version, known, isReplica ? Set.of() : changed.get());
+                progress.received(version, ReplicationStatus.COMPLETED, known);
+                comparison.check(version, known, isReplica ? Set.of() : changed.get());
                 return;
             }
             if (!scope.includes(Scope.DELIVERED)) {
                 // It may have been purged there, which a change of its attributes must not undo.
-                except(version, "its copy was deleted at the target");
+                progress.except(version, "its copy was deleted at the target");
                 return;
             }
         }
         // An interrupted copy must not be taken for the complete one that the target has lost.
         if (isHeldBack || !state.target().isEmpty()) {
-            requeue(version);
+            progress.requeue(version);
         }
         if (!isHeldBack || isReplica) {
-            send(updated(version), rule);
+            send(progress.updated(version), rule);
         }
-    }
-
-    /** Returns the id that a version's copy has if it exists, or null if none has been written. */
-    private @Nullable String knownCopy(ListedVersion version) throws IOException {
-        String receipt = receiptOf(version);
-        if (link.target().keepsIds()) {
-            return receipt != null || scope.includes(Scope.DELIVERED)
-                    ? version.name().text()
-                    : null;
-        }
-        // An ordinary write is spared the listing.
-        boolean mayBeImported =
-                scope.includes(Scope.EXISTING) || version.modifiedMs() <= link.document().atMs();
-        String twin = receipt == null && mayBeImported ? twinOf(version) : null;
-        if (twin == null) {
-            return receipt;
-        }
-        received(version, ReplicationStatus.PENDING, twin);
-        return twin;
-    }
-
-    /**
-     * Returns the id of the target's version that this one was migrated from, if there is one. It
-     * has the same time and ETag, and follows the copy of the previous version.
-     */
-    private @Nullable String twinOf(ListedVersion version) throws IOException {
-        ListedVersion previous = delivered;
-        if (previous != null && previous.sequence() >= version.sequence()) {
-            return null;
-        }
-        if (atTarget == null) {
-            atTarget = ListingPage.oldestFirst(link.to().versionsOf(key));
-        }
-        Stream<ListedKeyVersion> later = atTarget.stream();
-        if (previous != null) {
-            String previousId = stateOf(previous).remoteVersion();
-            later = later.dropWhile(one -> !previousId.equals(one.id())).skip(1);
-        }
-        return later.filter(ReplicaWriter.original(version)::isSameAs)
-                .findFirst()
-                .map(ListedKeyVersion::id)
-                .orElse(null);
-    }
-
-    /** Returns whether another store still hides an object whose delete marker was removed here. */
-    private boolean isUndeleted(ListedVersion version) throws IOException {
-        return stateOf(version).current() == CurrentAtTarget.UNCHECKED
-                && !link.target().keepsIds()
-                && !version.deleteMarker()
-                && writer.current(key) == null;
-    }
-
-    /** Returns whether a later version has taken the only place that the target has for the key. */
-    private boolean isReplaced(ListedVersion version, String remoteId) {
-        return remoteId.equals(ReplicaWriter.UNVERSIONED)
-                && delivered != null
-                && delivered.sequence() > version.sequence();
-    }
-
-    /** Records how a copy differs. Clients may have written at the target, so nothing is undone. */
-    private void check(ListedVersion version, String remoteId, Set<Attribute> changed)
-            throws IOException {
-        String exception = "";
-        if (!changed.isEmpty()) {
-            exception = "its copy differs in the " + RemoteVersion.labels(changed);
-        } else if (remoteId.equals(ReplicaWriter.UNVERSIONED) && version.sizeBytes() > 0) {
-            exception = "the target keeps only the newest version of this key";
-        }
-        boolean isHidden = version.latest() && !writer.isCurrent(version, remoteId);
-        conclude(
-                version,
-                ReplicationStatus.COMPLETED,
-                exception,
-                isHidden ? CurrentAtTarget.DIFFERENT : CurrentAtTarget.ASSUMED);
-    }
-
-    /** Checks whether a replica's original is current, if the target is where it came from. */
-    private void checkReplica(ListedVersion version) throws IOException {
-        String id = version.name().text();
-        boolean isHidden =
-                link.target().keepsIds()
-                        && !writer.isCurrent(version, id)
-                        && link.to().versionsOf(key).stream().anyMatch(one -> id.equals(one.id()));
-        conclude(
-                version,
-                ReplicationStatus.REPLICA,
-                "",
-                isHidden ? CurrentAtTarget.DIFFERENT : CurrentAtTarget.ASSUMED);
     }
 
     private void send(ListedVersion version, ReplicationRules.Rule rule) throws IOException {
         if (link.target().keepsIds()) {
             String id = version.name().text();
             writer.sendReplica(version, rule);
-            received(version, ReplicationStatus.COMPLETED, id);
+            progress.received(version, ReplicationStatus.COMPLETED, id);
             // It keeps its position, so it can arrive below a version that the target has.
-            if (scope.includes(Scope.DELIVERED) || !isSettled(stateOf(updated(version)))) {
-                check(version, id, Set.of());
+            if (scope.includes(Scope.DELIVERED) || !isSettled(stateOf(progress.updated(version)))) {
+                comparison.check(version, id, Set.of());
             }
             return;
         }
-        ListedVersion newest = delivered;
+        ListedVersion newest = progress.delivered();
         boolean isLate = newest != null && newest.sequence() > version.sequence();
         if (newest != null && isLate) {
             // Another store can only append, so the newest version must follow this one again.
             // No later revocation would reach its first copy.
             writer.revokeGrants(newest, stateOf(newest).remoteVersion());
-            requeue(newest);
+            progress.requeue(newest);
         }
         String previousId =
                 appendedId != null || newest == null ? appendedId : stateOf(newest).remoteVersion();
@@ -384,38 +268,24 @@ final class KeyReplication {
                     previousId,
                     id -> {
                         appendedId = id;
-                        received(version, ReplicationStatus.PENDING, id);
+                        progress.received(version, ReplicationStatus.PENDING, id);
                     });
         } catch (IOException e) {
             if (newest != null && isLate && appendedId == null && Refusals.isPermanent(e)) {
                 // Nothing was written, so the first copy stays the newest, and regains its grants.
-                received(newest, ReplicationStatus.PENDING, stateOf(newest).remoteVersion());
+                progress.received(newest, ReplicationStatus.PENDING, stateOf(newest).remoteVersion());
             }
             throw e;
         }
         if (ReplicaWriter.UNVERSIONED.equals(appendedId)) {
-            check(version, ReplicaWriter.UNVERSIONED, Set.of());
+            comparison.check(version, ReplicaWriter.UNVERSIONED, Set.of());
         } else {
-            conclude(version, ReplicationStatus.COMPLETED, "", CurrentAtTarget.ASSUMED);
+            progress.conclude(version, ReplicationStatus.COMPLETED, "", CurrentAtTarget.ASSUMED);
         }
     }
 
     private static boolean isSettled(ReplicationState state) {
         return !state.isQueued() && state.difference().isEmpty();
-    }
-
-    private void received(ListedVersion version, ReplicationStatus status, String id) {
-        record(version, stateWith(version, status).withCopy(link.target().receipt(), id));
-        if (delivered == null || delivered.sequence() <= version.sequence()) {
-            delivered = updated(version);
-        }
-    }
-
-    /** Queues a version, and forgets its copy. */
-    private void requeue(ListedVersion version) {
-        record(
-                version,
-                ReplicationState.NONE.with(ReplicationStatus.PENDING, stateOf(version).revision()));
     }
 
     private Optional<ReplicationRules.Rule> ruleFor(ListedVersion version) throws IOException {
@@ -435,57 +305,5 @@ final class KeyReplication {
                     "an object with a customer key (SSE-C) cannot be read");
         }
         return rule;
-    }
-
-    private @Nullable String receiptOf(ListedVersion version) {
-        return stateOf(version).target().equals(link.target().receipt())
-                ? stateOf(version).remoteVersion()
-                : null;
-    }
-
-    private static ReplicationState stateOf(ListedVersion version) {
-        return ReplicationState.orNone(version.replication());
-    }
-
-    private ListedVersion updated(ListedVersion listed) {
-        return listed.withReplication(recorded.getOrDefault(listed.sequence(), stateOf(listed)));
-    }
-
-    private ReplicationState stateWith(ListedVersion version, ReplicationStatus status) {
-        return stateOf(updated(version)).with(status, stateOf(version).revision());
-    }
-
-    /** Records the outcome of an attempt. A replica keeps its status. */
-    private void conclude(
-            ListedVersion version,
-            ReplicationStatus status,
-            String exception,
-            CurrentAtTarget current) {
-        boolean isReplica = stateOf(version).status() == ReplicationStatus.REPLICA;
-        record(
-                version,
-                stateWith(version, isReplica ? ReplicationStatus.REPLICA : status)
-                        .withException(exception)
-                        .withCurrent(current));
-    }
-
-    private void record(ListedVersion version, ReplicationState next) {
-        if (next.equals(stateOf(updated(version)))
-                || (stateOf(version).status() == ReplicationStatus.REPLICA
-                        && next.status() != ReplicationStatus.REPLICA)) {
-            return;
-        }
-        recorded.put(version.sequence(), next);
-        // A rejection means that the version or the bucket has been deleted.
-        var _ =
-                link.metadata()
-                        .execute(
-                                new RecordReplication(
-                                        new CommandId(UUID.randomUUID()),
-                                        link.bucket().bucket(),
-                                        key,
-                                        new ExactVersion(version.sequence(), version.id()),
-                                        next,
-                                        RequestOrigin.system("replication", link.bucket().name())));
     }
 }

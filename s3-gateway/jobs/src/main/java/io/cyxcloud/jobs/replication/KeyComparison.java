@@ -1,0 +1,129 @@
+package io.cyxcloud.jobs.replication;
+
+import static io.cyxcloud.jobs.replication.KeyProgress.stateOf;
+
+import io.cyxcloud.events.object.Attribute;
+import io.cyxcloud.events.value.CurrentAtTarget;
+import io.cyxcloud.events.value.ReplicationStatus;
+import io.cyxcloud.jobs.copy.RemoteVersion;
+import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
+import io.cyxcloud.jobs.copy.core.ListingPage;
+import io.cyxcloud.jobs.replication.KeyReplication.Link;
+import io.cyxcloud.placement.api.query.ListedVersion;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the copies of one key's versions at the target, and records how they differ. It only reads
+ * the target. Blocking, and not thread-safe.
+ */
+final class KeyComparison {
+    private final Link link;
+    private final String key;
+    private final Scope scope;
+    private final KeyProgress progress;
+    private final ReplicaWriter writer;
+
+    /** The key's versions in another store, oldest first, once they have been listed. */
+    private @Nullable List<ListedKeyVersion> atTarget;
+
+    KeyComparison(Link link, String key, Scope scope, KeyProgress progress) {
+        this.link = link;
+        this.key = key;
+        this.scope = scope;
+        this.progress = progress;
+        this.writer = new ReplicaWriter(link);
+    }
+
+    /** Returns the id that a version's copy has if it exists, or null if none has been written. */
+    @Nullable String knownCopy(ListedVersion version) throws IOException {
+        String receipt = progress.receiptOf(version);
+        if (link.target().keepsIds()) {
+            return receipt != null || scope.includes(Scope.DELIVERED)
+                    ? version.name().text()
+                    : null;
+        }
+        // An ordinary write is spared the listing.
+        boolean mayBeImported =
+                scope.includes(Scope.EXISTING) || version.modifiedMs() <= link.document().atMs();
+        String twin = receipt == null && mayBeImported ? twinOf(version) : null;
+        if (twin == null) {
+            return receipt;
+        }
+        progress.received(version, ReplicationStatus.PENDING, twin);
+        return twin;
+    }
+
+    /**
+     * Returns the id of the target's version that this one was migrated from, if there is one. It
+     * has the same time and ETag, and follows the copy of the previous version.
+     */
+    private @Nullable String twinOf(ListedVersion version) throws IOException {
+        ListedVersion previous = progress.delivered();
+        if (previous != null && previous.sequence() >= version.sequence()) {
+            return null;
+        }
+        if (atTarget == null) {
+            atTarget = ListingPage.oldestFirst(link.to().versionsOf(key));
+        }
+        Stream<ListedKeyVersion> later = atTarget.stream();
+        if (previous != null) {
+            String previousId = stateOf(previous).remoteVersion();
+            later = later.dropWhile(one -> !previousId.equals(one.id())).skip(1);
+        }
+        return later.filter(ReplicaWriter.original(version)::isSameAs)
+                .findFirst()
+                .map(ListedKeyVersion::id)
+                .orElse(null);
+    }
+
+    /** Returns whether another store still hides an object whose delete marker was removed here. */
+    boolean isUndeleted(ListedVersion version) throws IOException {
+        return stateOf(version).current() == CurrentAtTarget.UNCHECKED
+                && !link.target().keepsIds()
+                && !version.deleteMarker()
+                && writer.current(key) == null;
+    }
+
+    /** Returns whether a later version has taken the only place that the target has for the key. */
+    boolean isReplaced(ListedVersion version, String remoteId) {
+        ListedVersion delivered = progress.delivered();
+        return remoteId.equals(ReplicaWriter.UNVERSIONED)
+                && delivered != null
+                && delivered.sequence() > version.sequence();
+    }
+
+    /** Records how a copy differs. Clients may have written at the target, so nothing is undone. */
+    void check(ListedVersion version, String remoteId, Set<Attribute> changed)
+            throws IOException {
+        String exception = "";
+        if (!changed.isEmpty()) {
+            exception = "its copy differs in the " + RemoteVersion.labels(changed);
+        } else if (remoteId.equals(ReplicaWriter.UNVERSIONED) && version.sizeBytes() > 0) {
+            exception = "the target keeps only the newest version of this key";
+        }
+        boolean isHidden = version.latest() && !writer.isCurrent(version, remoteId);
+        progress.conclude(
+                version,
+                ReplicationStatus.COMPLETED,
+                exception,
+                isHidden ? CurrentAtTarget.DIFFERENT : CurrentAtTarget.ASSUMED);
+    }
+
+    /** Checks whether a replica's original is current, if the target is where it came from. */
+    void checkReplica(ListedVersion version) throws IOException {
+        String id = version.name().text();
+        boolean isHidden =
+                link.target().keepsIds()
+                        && !writer.isCurrent(version, id)
+                        && link.to().versionsOf(key).stream().anyMatch(one -> id.equals(one.id()));
+        progress.conclude(
+                version,
+                ReplicationStatus.REPLICA,
+                "",
+                isHidden ? CurrentAtTarget.DIFFERENT : CurrentAtTarget.ASSUMED);
+    }
+}
