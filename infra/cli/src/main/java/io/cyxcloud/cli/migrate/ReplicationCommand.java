@@ -123,7 +123,7 @@ public final class ReplicationCommand {
             name = "resync",
             description = "Compare every version with the target, and send those that it lacks.",
             footer =
-                    "Exceptions are tried again. A key that was deleted or changed at the target becomes one. Versions that were purged only there come back.")
+                    "Exceptions are tried again. A key that was deleted or changed at the target becomes one. A CyxCloud target rejects versions that are older than a purge of their key there.")
     void resync(
             @Option(
                             names = "--replicas",

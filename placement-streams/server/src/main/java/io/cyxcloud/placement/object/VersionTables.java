@@ -152,7 +152,8 @@ public final class VersionTables {
                     : new KeyHistory(
                             List.of(), Set.of(), 0, List.of(removed), List.of(), List.of());
         }
-        return command instanceof CommitObject commit && commit.restoredFromMs() > 0
+        boolean isRestore = command instanceof CommitObject commit && commit.restoredFromMs() > 0;
+        return isRestore || ReplicationDecider.originOf(command) != null
                 ? new KeyHistory(List.of(), Set.of(), history.purgedMs(bucket, key))
                 : KeyHistory.UNKNOWN;
     }

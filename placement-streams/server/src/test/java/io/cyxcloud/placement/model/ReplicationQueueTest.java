@@ -32,6 +32,8 @@ import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.query.ListedVersion;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.api.query.Unreplicated;
 import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.api.row.ObjectRow;
@@ -228,6 +230,41 @@ final class ReplicationQueueTest {
                                 name(sequence),
                                 false)));
         assertThat(at.objects).as("seed %d", seed).allMatch(task -> task.rows("Uiov").isEmpty());
+    }
+
+    @Test
+    void aPurgeRejectsTheReplicasFromBeforeIt() {
+        long beforeMs = at.nowMs;
+        assertThat(replicate("k", 3, beforeMs)).isInstanceOf(ObjectReply.ObjectWritten.class);
+        at.purge("k");
+        at.advance(600);
+        at.objects.forEach(FoldTask::restart);
+        for (int sequence : List.of(1, 2, 3)) {
+            assertThat(replicate("k", sequence, beforeMs))
+                    .isInstanceOfSatisfying(
+                            ObjectReply.ObjectRejected.class,
+                            rejected -> {
+                                assertThat(rejected.reason()).isEqualTo(Rejection.INVALID_ARGUMENT);
+                                assertThat(rejected.detail()).contains("purged");
+                            });
+        }
+        assertThat(at.metadata.object(at.bucket, "k")).isEmpty();
+        assertThat(replicate("k", 4, at.nowMs)).isInstanceOf(ObjectReply.ObjectWritten.class);
+        assertThat(replicate("other", 3, beforeMs)).isInstanceOf(ObjectReply.ObjectWritten.class);
+    }
+
+    private ObjectReply replicate(String key, int sequence, long modifiedMs) {
+        return at.metadata.execute(
+                CommitObject.withoutAnnotations(
+                        at.command(),
+                        at.bucket,
+                        key,
+                        new ObjectVersion(
+                                new ObjectIdentity(new VersionId(at.command().value()), modifiedMs),
+                                ObjectContent.withoutParts("e", Map.of(), at.inline()),
+                                ObjectAttributes.DEFAULT.withStorageClass("COMPACT")),
+                        new WriteCondition.Imported(
+                                null, "", null, new ReplicaOrigin(sequence, name(sequence)))));
     }
 
     private static VersionName name(int sequence) {

@@ -226,7 +226,7 @@ final class KeyReplication {
                 return;
             }
             if (!scope.includes(Scope.DELIVERED)) {
-                // It may have been purged there, which a change of its attributes must not undo.
+                // It may have been erased there, which a change of its attributes must not undo.
                 progress.except(version, "its copy was deleted at the target");
                 return;
             }

@@ -126,6 +126,13 @@ public final class ReplicationDecider {
                                 + " has the id or the position of the replica; delete it first");
             }
         }
+        // A purge keeps no trace of its versions, so any that is older may be one of them.
+        long purgedMs = state.history().purgedMs();
+        if (added instanceof ObjectRow && purgedMs > 0 && added.modifiedMs() <= purgedMs) {
+            return rejected(
+                    Rejection.INVALID_ARGUMENT,
+                    "the key was purged at the target after this version was written");
+        }
         List<ObjectEvent> events = new ArrayList<>(decision.events());
         events.set(0, movedTo(created, sequence, origin.name() instanceof NullVersion));
         events.add(
