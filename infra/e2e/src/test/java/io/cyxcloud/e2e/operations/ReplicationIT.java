@@ -13,7 +13,11 @@ import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.jobs.copy.VersionCopier;
 import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
+import io.cyxcloud.jobs.migration.BucketMigration;
 import io.cyxcloud.jobs.migration.RemoteStore;
+import io.cyxcloud.jobs.migration.RunLedger;
+import io.cyxcloud.jobs.migration.core.MigrationProgress;
+import io.cyxcloud.jobs.migration.core.RunMode;
 import io.cyxcloud.jobs.replication.ReplicationProgress;
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.placement.api.query.ExceptedVersion;
@@ -304,6 +308,30 @@ class ReplicationIT {
         assertThat(root.get(other, "written")).isEqualTo("2");
         root.put(bucket, "deleted", "3");
         assertThat(exceptions()).containsExactly("tagged", "written");
+        remove(bucket);
+    }
+
+    @Test
+    void replicatingBackToTheSourceOfAMigrationDoublesNothing() throws Exception {
+        enableVersioning();
+        root.put(other, "k", "1");
+        root.delete(other, "k");
+        root.put(other, "k", "1");
+        var ledger = new RunLedger(bucket, MigrationProgress.START, _ -> {}, _ -> {});
+        new BucketMigration(root.s3(), other, root.s3(), bucket, RunMode.COPY, false, ledger).run();
+        assertThat(root.versions(bucket)).hasSize(3);
+        List<ListedKeyVersion> before = root.versions(other);
+        add(bucket, other, false);
+        await(bucket);
+        assertThat(root.versions(other)).isEqualTo(before);
+        assertThat(exceptions()).isEmpty();
+
+        // The replica of a lost version must not become the current one.
+        root.s3().call(S3Request.of("DELETE", other, "k").with("versionId", before.get(1).id()));
+        root.admin().call(ReplicationApi.RESYNC, new ReplicationApi.Resync(bucket, false));
+        await(bucket);
+        assertThat(root.versions(other)).hasSize(3).startsWith(before.getFirst());
+        assertThat(exceptions()).isEmpty();
         remove(bucket);
     }
 

@@ -13,7 +13,6 @@ import io.cyxcloud.placement.api.query.ListedVersion;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +26,7 @@ final class KeyComparison {
     private final KeyProgress progress;
     private final ReplicaWriter writer;
 
-    /** The key's versions in another store, oldest first, once they have been listed. */
+    /** The key's versions at the target, oldest first, once they have been listed. */
     private @Nullable List<ListedKeyVersion> atTarget;
 
     KeyComparison(Link link, String key, Scope scope, KeyProgress progress) {
@@ -41,43 +40,34 @@ final class KeyComparison {
     /** Returns the id that a version's copy has if it exists, or null if none has been written. */
     @Nullable String knownCopy(ListedVersion version) throws IOException {
         String receipt = progress.receiptOf(version);
-        if (link.target().keepsIds()) {
-            return receipt != null || scope.includes(Scope.DELIVERED)
-                    ? version.name().text()
-                    : null;
+        if (receipt != null) {
+            return receipt;
         }
+        String twin = twinOf(version);
+        if (twin != null) {
+            progress.received(version, ReplicationStatus.PENDING, twin);
+            return twin;
+        }
+        return link.target().keepsIds() && scope.includes(Scope.DELIVERED)
+                ? version.name().text()
+                : null;
+    }
+
+    /** Returns the id of the target's version that this one was migrated from, if there is one. */
+    private @Nullable String twinOf(ListedVersion version) throws IOException {
+        ListedVersion previous = progress.delivered();
+        boolean keepsIds = link.target().keepsIds();
         // An ordinary write is spared the listing.
         boolean mayBeImported =
                 scope.includes(Scope.EXISTING) || version.modifiedMs() <= link.document().atMs();
-        String twin = receipt == null && mayBeImported ? twinOf(version) : null;
-        if (twin == null) {
-            return receipt;
-        }
-        progress.received(version, ReplicationStatus.PENDING, twin);
-        return twin;
-    }
-
-    /**
-     * Returns the id of the target's version that this one was migrated from, if there is one. It
-     * has the same time and ETag, and follows the copy of the previous version.
-     */
-    private @Nullable String twinOf(ListedVersion version) throws IOException {
-        ListedVersion previous = progress.delivered();
-        if (previous != null && previous.sequence() >= version.sequence()) {
+        if (!mayBeImported || !Twins.isPossible(version, previous, keepsIds)) {
             return null;
         }
-        if (atTarget == null) {
+        // A replica takes its place by its time, so twins can follow one that this run has sent.
+        if (atTarget == null || (keepsIds && Twins.isStale(version, previous, atTarget))) {
             atTarget = ListingPage.oldestFirst(link.to().versionsOf(key));
         }
-        Stream<ListedKeyVersion> later = atTarget.stream();
-        if (previous != null) {
-            String previousId = stateOf(previous).remoteVersion();
-            later = later.dropWhile(one -> !previousId.equals(one.id())).skip(1);
-        }
-        return later.filter(ReplicaWriter.original(version)::isSameAs)
-                .findFirst()
-                .map(ListedKeyVersion::id)
-                .orElse(null);
+        return Twins.find(version, previous, atTarget, keepsIds);
     }
 
     /** Returns whether another store still hides an object whose delete marker was removed here. */

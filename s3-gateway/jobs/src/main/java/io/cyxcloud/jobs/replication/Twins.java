@@ -1,0 +1,77 @@
+package io.cyxcloud.jobs.replication;
+
+import static io.cyxcloud.jobs.replication.KeyProgress.stateOf;
+
+import io.cyxcloud.events.value.ReplicationStatus;
+import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
+import io.cyxcloud.placement.api.query.ListedVersion;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognizes a version's twin: the target's version that it was migrated from. A twin has another
+ * id but the same time and ETag, and follows the copy of the previous version. Pure.
+ */
+final class Twins {
+    private Twins() {}
+
+    /**
+     * Returns whether the target's listing is worth reading.
+     *
+     * @param previous the newest version that the target has received
+     */
+    static boolean isPossible(
+            ListedVersion version, @Nullable ListedVersion previous, boolean keepsIds) {
+        if (previous != null && previous.sequence() >= version.sequence()) {
+            return false;
+        }
+        // A migration from CyxCloud has its times from listings, in whole seconds. All markers
+        // are alike, so two sides that deleted a key in one second must not be taken for twins.
+        return !keepsIds
+                || (version.modifiedMs() % 1_000 == 0
+                        && stateOf(version).status() != ReplicationStatus.REPLICA
+                        && (!version.deleteMarker() || previous == null || hasTwin(previous)));
+    }
+
+    /** Returns whether a version that a CyxCloud target has received has another id there. */
+    private static boolean hasTwin(ListedVersion received) {
+        return !stateOf(received).remoteVersion().equals(received.name().text());
+    }
+
+    /** Returns whether a listing may have the twin, but lacks the copy that it must follow. */
+    static boolean isStale(
+            ListedVersion version, @Nullable ListedVersion previous, List<ListedKeyVersion> atTarget) {
+        if (previous == null) {
+            return false;
+        }
+        String previousId = stateOf(previous).remoteVersion();
+        return atTarget.stream().noneMatch(one -> previousId.equals(one.id()))
+                && atTarget.stream().anyMatch(ReplicaWriter.original(version)::isSameAs);
+    }
+
+    /**
+     * Returns the id of the twin, or null if there is none or the target has a replica.
+     *
+     * @param atTarget the key's versions, oldest first
+     */
+    static @Nullable String find(
+            ListedVersion version,
+            @Nullable ListedVersion previous,
+            List<ListedKeyVersion> atTarget,
+            boolean keepsIds) {
+        String id = version.name().text();
+        if (keepsIds && atTarget.stream().anyMatch(one -> id.equals(one.id()))) {
+            return null;
+        }
+        Stream<ListedKeyVersion> later = atTarget.stream();
+        if (previous != null) {
+            String previousId = stateOf(previous).remoteVersion();
+            later = later.dropWhile(one -> !previousId.equals(one.id())).skip(1);
+        }
+        return later.filter(ReplicaWriter.original(version)::isSameAs)
+                .findFirst()
+                .map(ListedKeyVersion::id)
+                .orElse(null);
+    }
+}
