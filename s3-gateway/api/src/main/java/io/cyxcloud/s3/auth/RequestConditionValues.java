@@ -141,6 +141,7 @@ record RequestConditionValues(
             case IF_MATCH -> ifMatch();
             case IF_NONE_MATCH -> header("if-none-match");
             case OBJECT_CREATION_OPERATION -> createsObject();
+            case UPLOAD -> startsUpload() ? "true" : null;
             case LOCK_LEGAL_HOLD -> header(LockParser.HOLD_HEADER);
             case LOCK_EVENT_HOLD,
                     LOCK_EVENT_HOLD_DAYS,
@@ -231,6 +232,17 @@ record RequestConditionValues(
         }
         boolean completes = continuesUpload() && head().method().equals("POST");
         return Boolean.toString(subresource() == null || completes);
+    }
+
+    /** Returns whether the request gives a new object its properties. */
+    private boolean startsUpload() {
+        String subresource = subresource();
+        return permission.action().onObject()
+                && switch (head().method()) {
+                    case "PUT" -> subresource == null;
+                    case "POST" -> subresource == null || subresource.equals("uploads");
+                    default -> false;
+                };
     }
 
     private @Nullable String retention(ConditionKey key) {

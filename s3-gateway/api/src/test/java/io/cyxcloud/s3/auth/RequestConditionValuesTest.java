@@ -63,6 +63,26 @@ class RequestConditionValuesTest {
     }
 
     @Test
+    void onlyARequestThatStartsAnObjectIsAnUpload() {
+        Map.of(
+                        "PUT /b/k", true,
+                        "POST /b/k?uploads", true,
+                        "PUT /b/k?tagging", false,
+                        "PUT /b/k?uploads&tagging", false,
+                        "PUT /b/k?acl", false,
+                        "POST /b/k?uploadId=1", false,
+                        "GET /b/k", false)
+                .forEach((line, isUpload) -> {
+                    String[] parts = line.split(" ", -1);
+                    assertThat(
+                                    values(Action.PUT_OBJECT_TAGGING, parts[0], parts[1], TAGGED)
+                                            .find(ConditionKey.UPLOAD, ""))
+                            .as(line)
+                            .isEqualTo(isUpload ? "true" : null);
+                });
+    }
+
+    @Test
     void listingParametersApplyOnlyToListings() {
         Map<String, String> none = Map.of();
         String target = "/b?prefix=public/&max-keys=5";

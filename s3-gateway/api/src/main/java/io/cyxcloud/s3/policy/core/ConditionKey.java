@@ -61,6 +61,11 @@ public enum ConditionKey {
     IF_MATCH("s3:if-match"),
     IF_NONE_MATCH("s3:if-none-match"),
     OBJECT_CREATION_OPERATION("s3:ObjectCreationOperation"),
+    /**
+     * Not in AWS. Present for each action that a PUT, a copy, a form or the start of a multipart
+     * upload needs, so that a policy can tell tagging a new object from retagging an old one.
+     */
+    UPLOAD("cyx:Upload"),
     LOCK_EVENT_HOLD("s3:object-lock-event-hold"),
     LOCK_EVENT_HOLD_DAYS("s3:object-lock-event-hold-duration-days"),
     LOCK_LEGAL_HOLD("s3:object-lock-legal-hold"),
