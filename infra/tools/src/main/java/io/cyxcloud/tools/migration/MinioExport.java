@@ -2,8 +2,12 @@ package io.cyxcloud.tools.migration;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.events.identity.EntityKind;
+import io.cyxcloud.events.identity.IdentityLimits;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.jobs.migration.core.MigrationFinding;
+import io.cyxcloud.jobs.migration.core.MinioCaller;
+import io.cyxcloud.jobs.migration.core.MinioPolicy;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,13 +17,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -31,11 +32,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MinioExport {
     /** Keeps MinIO's {@code diagnostics} from hiding the built-in policy of that name. */
-    private static final String POLICY_PREFIX = "minio-";
+    private static final String POLICY_PREFIX = "minio";
+
+    /** For the policies of a single service account that are too long to be inline. */
+    private static final String OWN_POLICY_PREFIX = "minio.key";
 
     private static final int ENTRY_BYTES_MAX = 16 << 20;
-    private static final Pattern USER_VARIABLE = Pattern.compile("\\$\\{aws:user(name|id)}");
-    private static final Pattern USER_KEY = Pattern.compile("(?i)aws:user(name|id)");
+
+    /** Leaves room for the inline policies that every service account gets. */
+    private static final int OWN_INLINE_CHARS_MAX = EntityKind.USER.inlineCharsMax() - 512;
 
     private final JsonNode users;
     private final JsonNode groups;
@@ -98,26 +103,15 @@ public final class MinioExport {
                 "users",
                 "",
                 "unlike in MinIO, a user may create buckets unless a policy denies s3:CreateBucket");
+        note("users", "", "unlike in MinIO, ListBuckets shows exactly the buckets that a user may use");
+        MinioPolicy.COMMON_DIFFERENCES.forEach(text -> note("users", "", text));
         each(
                 "policy",
                 policies,
                 (name, policy) -> {
-                    MinioPolicies.Translation translation = MinioPolicies.translate(policy);
-                    if (translation.dropsActions()) {
-                        note(
-                                "policy",
-                                name,
-                                "only its S3 actions are imported; attach 'administrator' or 'diagnostics' for the others");
-                    }
-                    if (translation.document() != null) {
-                        // In MinIO, a user's id is its name.
-                        plan.policies()
-                                .put(
-                                        POLICY_PREFIX + name,
-                                        translation
-                                                .document()
-                                                .replace("aws:userid", "aws:username"));
-                    }
+                    MinioPolicy translated = MinioPolicy.translate(policy, MinioCaller.USER);
+                    translated.losses().forEach(loss -> note("policy", name, loss));
+                    plan.policies().putAll(parts(POLICY_PREFIX, name, translated));
                 });
         each(
                 "group",
@@ -174,38 +168,49 @@ public final class MinioExport {
                                         .flatMap(group -> attached(groupPolicies, group).stream()))
                         .distinct()
                         .toList();
+        MinioCaller caller = MinioCaller.serviceAccount(parent, ofRoot);
         Map<String, String> inline = new TreeMap<>();
-        List<String> managed = new ArrayList<>();
+        List<String> shared = new ArrayList<>();
+        List<JsonNode> unshared = new ArrayList<>();
         JsonNode own = account.path("sessionPolicy");
         if (!own.path("Statement").isEmpty()
                 || account.at("/claims/sa-policy").asText().equals("embedded-policy")) {
             if (!ofRoot
-                    && !MinioPolicies.areUnrestricted(
+                    && !ServiceAccountPolicies.areUnrestricted(
                             inherited.stream().map(policies::path).toList())) {
                 throw new IllegalArgumentException(
                         "both it and its parent have restricting policies. Create it with 'cyxcloud user', and write one policy for it");
             }
-            String document = MinioPolicies.translate(own).document();
-            if (document != null) {
-                inline.put("own", asParent(document, parent));
-            }
+            unshared.add(own);
         } else if (ofRoot) {
-            inline.put("root", MinioPolicies.ALL_OF_S3);
+            inline.put("root", ServiceAccountPolicies.ALL_OF_S3);
         } else {
-            for (String policy : managed(inherited)) {
-                String document = Objects.requireNonNull(plan.policies().get(policy));
-                if (USER_KEY.matcher(document).find()) {
-                    inline.put(policy, asParent(document, parent));
+            for (String policyName : inherited) {
+                JsonNode policy = policies.path(policyName);
+                if (MinioPolicy.translate(policy, caller)
+                        .equals(MinioPolicy.translate(policy, MinioCaller.USER))) {
+                    shared.add(policyName);
                 } else {
-                    managed.add(policy);
+                    unshared.add(policy);
                 }
             }
         }
+        MinioPolicy translated = MinioPolicy.translate(unshared, caller);
+        translated.losses().forEach(loss -> note("service-account", name, loss));
+        Map<String, String> ownManaged = Map.of();
+        if (translated.document().length() > OWN_INLINE_CHARS_MAX) {
+            ownManaged = parts(OWN_POLICY_PREFIX, name, translated);
+        } else if (!translated.statements().isEmpty()) {
+            inline.put("own", translated.document());
+        }
+        List<String> managed =
+                attachable(Stream.concat(managed(shared).stream(), ownManaged.keySet().stream()));
+        plan.policies().putAll(ownManaged);
         // MinIO writes the epoch for no expiry.
         Instant expiry = Instant.parse(account.path("expiration").asText(Instant.EPOCH.toString()));
         inline.put(
                 "service-account",
-                MinioPolicies.serviceLimits(expiry.isAfter(Instant.EPOCH) ? expiry : null));
+                ServiceAccountPolicies.limits(expiry.isAfter(Instant.EPOCH) ? expiry : null));
         return new IdentityPlan.Account(
                 name,
                 account.path("secretKey").asText(),
@@ -215,26 +220,35 @@ public final class MinioExport {
                 inline);
     }
 
-    /** MinIO evaluates a service account's policies with its parent's name. */
-    private static String asParent(String document, String parent) {
-        String replaced =
-                USER_VARIABLE.matcher(document).replaceAll(Matcher.quoteReplacement(parent));
-        if (USER_KEY.matcher(replaced).find() || !parent.matches("[\\w+=,.@-]+")) {
-            throw new IllegalArgumentException(
-                    "a policy depends on its parent's name in a way that cannot be translated");
+    /** Returns the managed policies that hold a translation: minio-NAME, minio.2-NAME and so on. */
+    private static Map<String, String> parts(String prefix, String name, MinioPolicy policy) {
+        Map<String, String> parts = new TreeMap<>();
+        for (String document : policy.documents(EntityKind.POLICY.documentCharsMax())) {
+            String number = parts.isEmpty() ? "" : "." + (parts.size() + 1);
+            parts.put(prefix + number + "-" + name, document);
         }
-        return replaced;
+        return parts;
     }
 
-    /**
-     * Returns the names here of those policies that have S3 actions. Throws if one is
-     * untranslatable.
-     */
+    /** Returns the names here of MinIO's policies. Throws if one of them cannot be imported. */
     private List<String> managed(List<String> names) {
-        return names.stream()
-                .filter(name -> MinioPolicies.translate(policies.path(name)).document() != null)
-                .map(name -> POLICY_PREFIX + name)
-                .toList();
+        return attachable(
+                names.stream()
+                        .flatMap(name -> {
+                            MinioPolicy policy =
+                                    MinioPolicy.translate(policies.path(name), MinioCaller.USER);
+                            return parts(POLICY_PREFIX, name, policy).keySet().stream();
+                        }));
+    }
+
+    private static List<String> attachable(Stream<String> names) {
+        List<String> all = names.toList();
+        if (all.size() > IdentityLimits.ATTACHED_MAX) {
+            throw new IllegalArgumentException(
+                    "it needs %d policies here, and can have %d. Attach some to a group in MinIO"
+                            .formatted(all.size(), IdentityLimits.ATTACHED_MAX));
+        }
+        return all;
     }
 
     private List<String> groupsOf(String user) {

@@ -132,6 +132,7 @@ public enum Action {
     /** The prefix of actions that S3 does not have. No {@code s3:} wildcard matches them. */
     static final String EXTENSION = "cyx:";
 
+    private final String policyName;
     private final String lowerCase;
     private final boolean onObject;
 
@@ -140,6 +141,7 @@ public enum Action {
     }
 
     Action(String service, String name, boolean onObject) {
+        this.policyName = service + name;
         this.lowerCase = service + name.toLowerCase(Locale.ROOT);
         this.onObject = onObject;
     }
@@ -169,6 +171,11 @@ public enum Action {
         return Arrays.stream(values())
                 .filter(action -> action.lowerCase.equalsIgnoreCase(name))
                 .findFirst();
+    }
+
+    /** Returns the name used in policies, such as {@code s3:GetObject}. */
+    public String policyName() {
+        return policyName;
     }
 
     /** Returns the name used in policies, in lower case. */

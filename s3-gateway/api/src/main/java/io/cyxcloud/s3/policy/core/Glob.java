@@ -6,13 +6,13 @@ import java.util.BitSet;
  * A wildcard pattern in which {@code *} matches any characters and {@code ?} matches one. Matching
  * takes O(pattern * text) time in the worst case. Immutable.
  */
-final class Glob {
+public final class Glob {
     private static final BitSet NO_LITERALS = new BitSet(0);
 
     private final String pattern;
     private final BitSet literals;
 
-    Glob(String pattern) {
+    public Glob(String pattern) {
         this(pattern, NO_LITERALS);
     }
 
@@ -35,7 +35,7 @@ final class Glob {
         return new Glob(pattern.substring(start, end), literals.get(start, end));
     }
 
-    boolean matches(String text) {
+    public boolean matches(String text) {
         int p = 0;
         int t = 0;
         int star = -1;
