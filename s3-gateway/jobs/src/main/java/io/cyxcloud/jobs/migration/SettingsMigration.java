@@ -4,12 +4,15 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.copy.Retries;
+import io.cyxcloud.jobs.migration.core.MinioCaller;
+import io.cyxcloud.jobs.migration.core.MinioPolicy;
 import io.cyxcloud.jobs.migration.core.RunMode;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.s3.cors.core.CorsRules;
 import io.cyxcloud.s3.lifecycle.core.LifecycleParser;
 import io.cyxcloud.s3.policy.core.BucketPolicy;
+import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
 import java.io.IOException;
@@ -18,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -109,6 +113,9 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
 
     private void migrate(String setting) throws IOException {
         byte[] document = source.subresource(source.request("GET", ""), setting);
+        if (setting.equals("policy") && document != null) {
+            document = translatedPolicy(document);
+        }
         Set<String> wanted = canonical(setting, document);
         Pattern foreign = NOT_COPIED.get(setting);
         if (foreign != null) {
@@ -152,6 +159,30 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
         } else {
             reportMissing(setting);
         }
+    }
+
+    /** Returns a policy that means here what the source's means there; null if that is nothing. */
+    private byte @Nullable [] translatedPolicy(byte[] document) throws IOException {
+        Headers response = source.head("");
+        if (response == null || !Objects.toString(response.first("server")).startsWith("MinIO")) {
+            return document;
+        }
+        MinioPolicy policy;
+        try {
+            policy =
+                    MinioPolicy.translate(
+                            Json.MAPPER.readTree(document), MinioCaller.anonymous(target.name()));
+        } catch (JsonProcessingException e) {
+            throw new ProtocolException("it is not valid JSON");
+        } catch (IllegalArgumentException e) {
+            throw new ProtocolException(e.getMessage());
+        }
+        ledger.note("", "as in MinIO, the policy applies only to anonymous requests");
+        MinioPolicy.COMMON_DIFFERENCES.forEach(text -> ledger.note("", text));
+        policy.losses().forEach(loss -> ledger.note("", "the policy " + loss));
+        return policy.statements().isEmpty()
+                ? null
+                : policy.document().getBytes(StandardCharsets.UTF_8);
     }
 
     private void reportMissing(String setting) {
