@@ -20,6 +20,7 @@ from clientchecks.harness import (
     run,
     write,
 )
+from clientchecks.system.policies import PolicyComparison
 from clientchecks.system.replication import replication_checks
 from clientchecks.system.stores import ROOT, SECRET, Store, eventually, program, repeating
 from clientchecks.system.tools import find_boto3, isolate
@@ -51,6 +52,8 @@ def migration_checks(work):
             check("migration: differences are found, and only they are copied", moving.differences)
             check("migration: MinIO's keys work, with their restrictions", moving.identities)
             check("snapshots: the resumed restore finishes", moving.finish_restore)
+        with Store(boto3, "minio", work) as source:
+            check("migration: generated policies decide as in MinIO", PolicyComparison(FromMinio(source, target)).run)
         with Store(boto3, "seaweedfs", work) as source:
             source.launch()  # It takes a while to elect itself.
             replication_checks(boto3, target, work)

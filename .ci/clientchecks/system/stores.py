@@ -116,7 +116,7 @@ class Store(contextlib.ExitStack):
         request = AWSRequest("POST" if body else "GET", url, {"Content-Type": "application/json"}, data)
         S3SigV4Auth(Credentials(ROOT, SECRET), "admin", "us-east-1").add_auth(request)
         with urllib.request.urlopen(urllib.request.Request(url, data, dict(request.headers)), timeout=60) as response:
-            return json.load(response)
+            return json.loads(response.read() or "null")
 
     def kill(self):
         if self.process:
