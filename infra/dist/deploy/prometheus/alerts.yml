@@ -42,13 +42,21 @@ groups:
             `./cyxcloud status` lists the causes, most severe first. If the command fails, check the brokers and then
             metadata. /readyz on each process's metrics port reports why the process is not ready.
       - alert: CyxCloudNeedsOperator
-        expr: max by (kind) (cyxcloud_cluster_alerts) > 0
+        expr: max by (kind) (cyxcloud_cluster_alerts{kind!~"replication_.*"}) > 0
         for: 1m
         labels: {severity: page}
         annotations:
           summary: "The cluster has an active alert of kind {{ $labels.kind }}"
           runbook: >-
             `./cyxcloud status` describes the condition and names the command that resolves it.
+      - alert: CyxCloudReplicationNeedsOperator
+        expr: max by (kind) (cyxcloud_cluster_alerts{kind=~"replication_.*"}) > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The cluster has an active alert of kind {{ $labels.kind }}"
+          runbook: >-
+            `./cyxcloud job replication` shows the failure and lists the exceptions.
       - alert: CyxCloudLogBackupBehind
         expr: max(cyxcloud_log_recovery_point_age_seconds) > 600 or max(cyxcloud_log_backup_failing) > 0
         for: 10m

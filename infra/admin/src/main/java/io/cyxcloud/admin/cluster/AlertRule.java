@@ -1,5 +1,6 @@
 package io.cyxcloud.admin.cluster;
 
+import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.admin.status.core.ClusterStatus;
 import io.cyxcloud.admin.status.core.DiskStatus;
 import io.cyxcloud.admin.status.core.HealthVerdict;
@@ -33,6 +34,10 @@ enum AlertRule {
             "CyxCloudNeedsOperator",
             "page",
             "`./cyxcloud status` describes the condition and names the command that resolves it."),
+    REPLICATION_NEEDS_OPERATOR(
+            "CyxCloudReplicationNeedsOperator",
+            "ticket",
+            "`./cyxcloud job replication` shows the failure and lists the exceptions."),
     LOG_BACKUP_BEHIND(
             "CyxCloudLogBackupBehind",
             "ticket",
@@ -90,7 +95,14 @@ enum AlertRule {
                     chunks.degradedCount() > 0,
                     "Chunks with missing shards: " + chunks.degradedCount());
         }
-        status.alerts().forEach(one -> NEEDS_OPERATOR.add(all, true, one.message()));
+        for (Alert alert : status.alerts()) {
+            AlertRule rule =
+                    switch (alert.kind()) {
+                        case REPLICATION_FAILING, REPLICATION_EXCEPTIONS -> REPLICATION_NEEDS_OPERATOR;
+                        default -> NEEDS_OPERATOR;
+                    };
+            rule.add(all, true, alert.message());
+        }
         CheckpointStatus log = status.log();
         boolean behind =
                 log.recoveryPointMs() > 0
