@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks which requests start a copy from a migration's source. The sender is not the owner. */
 class ReadThroughTest implements ReadThrough.Source {
@@ -62,6 +63,7 @@ class ReadThroughTest implements ReadThrough.Source {
     private final List<String> pulled = new ArrayList<>();
     private S3Dispatcher gateway;
     private String body = "";
+    private boolean isSigned = true;
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
@@ -96,6 +98,23 @@ class ReadThroughTest implements ReadThrough.Source {
         assertThat(pulled).isEmpty();
         assertThat(status(method, "plain?" + query, Map.of())).isBetween(200, 206);
         assertThat(pulled).containsOnly("plain");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "secret",
+                "secret?partNumber=1",
+                "secret?versionId=null",
+                "secret?tagging",
+                "deleted?partNumber=1",
+                "deleted?versionId=null",
+                "plain?versionId=AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
+            })
+    void aDeniedAnonymousReadPullsNothing(String target) throws IOException {
+        isSigned = false;
+        assertThat(status("GET", target, Map.of())).isEqualTo(403);
+        assertThat(pulled).isEmpty();
     }
 
     @Test
@@ -140,7 +159,10 @@ class ReadThroughTest implements ReadThrough.Source {
         Map<String, String> headers = new TreeMap<>(extra);
         headers.put("host", "localhost");
         headers.put("content-length", String.valueOf(body.length()));
-        ProbedGateway.sign(method, target, headers, System.currentTimeMillis(), MemoryBackend.USER);
+        if (isSigned) {
+            ProbedGateway.sign(
+                    method, target, headers, System.currentTimeMillis(), MemoryBackend.USER);
+        }
         RequestHead head = RequestHead.of(method, target, Headers.of(headers));
         Peer peer = new Peer("10.0.0.1", true);
         try {

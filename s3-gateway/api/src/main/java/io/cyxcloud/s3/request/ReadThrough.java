@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.request;
 
+import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.object.ObjectCommand.ClaimKey;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
@@ -99,7 +100,8 @@ public interface ReadThrough {
     /**
      * Copies a key that a request is about to look up, or throws AccessDenied. Permissions that
      * depend on the object are evaluated first, on the named version if it is here, or else on the
-     * source's current object. A missing object counts as private and untagged.
+     * source's current object. A missing object counts as private and untagged. Nothing is copied
+     * for a version id that no copy would get.
      */
     static void pull(
             S3Call call, AuthorizedBucket bucket, String key, @Nullable VersionName version) {
@@ -108,11 +110,18 @@ public interface ReadThrough {
         if (source == null || metadata.isClaimed(bucket.id(), key)) {
             return;
         }
+        FoundVersion named = version == null ? null : metadata.find(bucket.id(), key, version);
+        if (named != null
+                && named.row() == null
+                && (!(version instanceof VersionName.NullVersion)
+                        || metadata.rules(bucket.row().name())
+                                .filter(rules -> rules.versioning() == BucketVersioning.ENABLED)
+                                .isPresent())) {
+            return;
+        }
         if (bucket.awaitsLookup() && (call.isAnonymous() || !call.caller().root())) {
-            ObjectRow named =
-                    version == null ? null : metadata.find(bucket.id(), key, version).row();
-            ObjectRow row = named == null ? source.find(key).row() : named;
-            if (row == null && version == null) {
+            ObjectRow row = (named == null || named.row() == null ? source.find(key) : named).row();
+            if (row == null) {
                 // The key may have versions behind a delete marker.
                 S3Exception missing =
                         call.maskNotFound(S3Error.NO_SUCH_KEY.failure(), bucket.row().name(), key);
