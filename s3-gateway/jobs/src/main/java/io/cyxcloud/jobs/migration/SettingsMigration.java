@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.copy.Retries;
+import io.cyxcloud.jobs.migration.core.PortableLifecycle;
 import io.cyxcloud.jobs.migration.core.RunMode;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
@@ -109,6 +110,9 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
 
     private void migrate(String setting) throws IOException {
         byte[] document = source.subresource(source.request("GET", ""), setting);
+        if (document != null && setting.equals("lifecycle")) {
+            document = portableLifecycle(document);
+        }
         Set<String> wanted = canonical(setting, document);
         Pattern foreign = NOT_COPIED.get(setting);
         if (foreign != null) {
@@ -152,6 +156,15 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
         } else {
             reportMissing(setting);
         }
+    }
+
+    private byte @Nullable [] portableLifecycle(byte[] document) throws IOException {
+        var portable =
+                PortableLifecycle.of(
+                        RawS3Client.parse(document), new String(document, StandardCharsets.UTF_8));
+        portable.losses().forEach(loss -> ledger.problem("", "the lifecycle setting, " + loss));
+        String text = portable.document();
+        return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
     }
 
     private void reportMissing(String setting) {
