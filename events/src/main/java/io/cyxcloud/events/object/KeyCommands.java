@@ -1,7 +1,7 @@
 package io.cyxcloud.events.object;
 
 import io.cyxcloud.events.object.ObjectCommand.AbortUpload;
-import io.cyxcloud.events.object.ObjectCommand.ClaimKey;
+import io.cyxcloud.events.object.ObjectCommand.AnnounceWrite;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
@@ -155,7 +155,8 @@ final class KeyCommands {
             case ExpireUpload c -> new ExpireUpload(id, bucket, key, c.upload(), origin);
             case RestoreFromSnapshot c ->
                     new RestoreFromSnapshot(id, bucket, key, c.snapshot(), c.etag(), origin);
-            case ClaimKey _ -> new ClaimKey(id, bucket, key, origin);
+            case AnnounceWrite c ->
+                    new AnnounceWrite(id, bucket, key, c.write(), c.claims(), c.epoch(), origin);
             case RecordReplication c ->
                     new RecordReplication(id, bucket, key, c.version(), c.state(), origin);
         };

@@ -737,11 +737,31 @@ public sealed interface ObjectCommand {
             implements ForKey {}
 
     /**
-     * Marks a key as changed during a read-through migration. Imports of it are rejected from then
-     * on.
+     * Precedes a write to a bucket that reads through to the source of its migration, so that the
+     * write and its claim are decided together.
+     *
+     * @param write the id of the write's command
+     * @param claims true for a client's write, which claims the key if it succeeds; false for the
+     *     migration's, which is rejected if the key is claimed
+     * @param epoch that of the migration's job
      */
-    record ClaimKey(CommandId commandId, BucketId bucket, String key, RequestOrigin origin)
+    record AnnounceWrite(
+            CommandId commandId,
+            BucketId bucket,
+            String key,
+            CommandId write,
+            boolean claims,
+            long epoch,
+            RequestOrigin origin)
             implements ForKey {}
+
+    /**
+     * Removes a batch of a bucket's claims in one partition, after its read-through was cancelled.
+     *
+     * @param epoch that of the cancelled job. Nothing is removed once a write of a later epoch was
+     *     announced
+     */
+    record ReleaseClaims(CommandId commandId, BucketId bucket, long epoch) implements ForBucket {}
 
     /**
      * Stores the outcome of an attempt to replicate a version. It stays pending if it has changed

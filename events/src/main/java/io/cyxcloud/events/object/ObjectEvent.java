@@ -318,8 +318,13 @@ public sealed interface ObjectEvent {
      */
     record CloneChanged(BucketId bucket, Clone after) implements ObjectEvent {}
 
-    /** A key no longer follows the source of its bucket's migration. */
-    record KeyClaimed(BucketId bucket, String key, RequestOrigin origin) implements OfKey {}
+    /**
+     * A key no longer follows the source of its bucket's migration.
+     *
+     * @param baseline see {@link ClaimBaseline}
+     */
+    record KeyClaimed(BucketId bucket, String key, String baseline, RequestOrigin origin)
+            implements OfKey {}
 
     /**
      * A version was replicated, could not be replicated, or is a replica.

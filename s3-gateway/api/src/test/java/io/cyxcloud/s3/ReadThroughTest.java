@@ -6,14 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.object.ObjectCommand.AnnounceWrite;
+import io.cyxcloud.events.object.ObjectCommand.ReleaseClaims;
+import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.ingest.api.BodySink;
 import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ListedObject;
 import io.cyxcloud.placement.api.query.ObjectPage;
+import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
 import io.cyxcloud.s3.protocol.core.Addressing;
 import io.cyxcloud.s3.protocol.core.Headers;
@@ -154,6 +161,50 @@ class ReadThroughTest implements ReadThrough.Source {
         assertThat(pulled).containsExactly("plain");
     }
 
+    @Test
+    void onlyASuccessfulWriteClaimsItsKey() throws IOException {
+        assertThat(status("PUT", "plain", Map.of("if-none-match", "*"))).isEqualTo(412);
+        assertThat(status("PUT", "plain", Map.of("if-match", "other"))).isEqualTo(412);
+        assertThat(status("DELETE", "plain", Map.of("if-match", "other"))).isEqualTo(412);
+        assertThat(status("PUT", "absent", Map.of("if-match", "other"))).isEqualTo(403);
+        assertThat(status("DELETE", "secret?tagging", Map.of())).isEqualTo(403);
+        assertThat(status("GET", "plain?tagging", Map.of())).isEqualTo(200);
+        assertThat(claimed()).isEmpty();
+
+        assertThat(status("DELETE", "plain?tagging", Map.of())).isEqualTo(204);
+        assertThat(status("DELETE", "absent", Map.of())).isEqualTo(204);
+        assertThat(status("PUT", "new", Map.of("if-none-match", "*"))).isEqualTo(200);
+        assertThat(claimed()).containsExactly("absent", "new", "plain");
+    }
+
+    @Test
+    void aClaimRejectsAWriteThatTheMigrationAnnouncedEarlier() throws IOException {
+        var tag = new TagObject(id(), bucket, "plain", null, Map.of(), 0, RequestOrigin.UNKNOWN);
+        metadata.execute(
+                new AnnounceWrite(id(), bucket, "plain", tag.commandId(), false, 1, tag.origin()));
+        assertThat(status("PUT", "plain", Map.of())).isEqualTo(200);
+        assertThat(metadata.execute(tag)).isInstanceOf(ObjectReply.ObjectRejected.class);
+    }
+
+    @Test
+    void aLateReleaseLeavesTheClaimsOfALaterMigration() throws IOException {
+        assertThat(status("PUT", "plain", Map.of())).isEqualTo(200);
+        metadata.releaseClaims(new ReleaseClaims(id(), bucket, epoch() - 1));
+        assertThat(claimed()).containsExactly("plain");
+        metadata.releaseClaims(new ReleaseClaims(id(), bucket, epoch()));
+        assertThat(claimed()).isEmpty();
+    }
+
+    private static CommandId id() {
+        return new CommandId(UUID.randomUUID());
+    }
+
+    private List<String> claimed() {
+        return metadata.claims(new ListQuery(bucket, "", "", "", 10)).entries().stream()
+                .map(ListedObject::key)
+                .toList();
+    }
+
     private int status(String method, String key, Map<String, String> extra) throws IOException {
         String target = "/live/" + key;
         Map<String, String> headers = new TreeMap<>(extra);
@@ -181,6 +232,11 @@ class ReadThroughTest implements ReadThrough.Source {
     @Override
     public void pull(String key) {
         pulled.add(key);
+    }
+
+    @Override
+    public long epoch() {
+        return 1;
     }
 
     @Override

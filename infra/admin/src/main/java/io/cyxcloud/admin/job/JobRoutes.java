@@ -223,9 +223,15 @@ public final class JobRoutes {
     }
 
     private JobApi.Job cancel(String id) throws InterruptedException {
-        return reports.contains(id)
-                ? reports.find(caller, id).cancel().await()
-                : change(id, JobRoutes::cancelled);
+        if (reports.contains(id)) {
+            return reports.find(caller, id).cancel().await();
+        }
+        JobApi.Job job = change(id, JobRoutes::cancelled);
+        String migrations = JobKind.MIGRATION.id("");
+        if (id.startsWith(migrations)) {
+            Migration.releaseCancelledClaims(metadata, id.substring(migrations.length()));
+        }
+        return job;
     }
 
     private static JobRow cancelled(JobRow job) {

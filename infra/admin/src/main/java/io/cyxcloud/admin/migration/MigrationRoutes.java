@@ -19,6 +19,7 @@ import io.cyxcloud.jobs.engine.JobSecrets;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.engine.RateLimit;
 import io.cyxcloud.jobs.migration.BucketMigration;
+import io.cyxcloud.jobs.migration.LocalBucket;
 import io.cyxcloud.jobs.migration.Migration;
 import io.cyxcloud.jobs.migration.MigrationJob;
 import io.cyxcloud.jobs.migration.RemoteStore;
@@ -134,6 +135,7 @@ public final class MigrationRoutes {
                         "cannot create the bucket %s: %s".formatted(bucket, e.getMessage()));
             }
         }
+        Migration.releaseCancelledClaims(cluster.metadata(), bucket);
         JobStore store = new JobStore(cluster.metadata());
         String id = JobKind.MIGRATION.id(bucket);
         boolean attaches =
@@ -290,8 +292,8 @@ public final class MigrationRoutes {
                         },
                         keyCount -> progress.set(keyCount, 0));
         ledger.limitRate(RateLimit.of(request.rate()));
-        ledger.skip(Migration.claims(metadata, request.bucket()));
-        ledger.readThrough(Migration.attached(metadata, request.bucket()).isPresent());
+        Migration.releaseCancelledClaims(metadata, request.bucket());
+        ledger.target(LocalBucket.of(metadata, request.bucket()));
         try (RawS3Client source = request.source().open();
                 RawS3Client target = openTarget()) {
 

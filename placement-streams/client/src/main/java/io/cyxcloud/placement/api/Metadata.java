@@ -263,8 +263,14 @@ public interface Metadata extends AutoCloseable {
     /** Returns a page of the space that clones hold exclusively in one partition. */
     CloneSpaceResponse cloneSpace(FindCloneSpace query);
 
-    /** Returns a page of the keys that were changed during a read-through migration. */
+    /**
+     * Returns a page of the keys that were changed during a read-through migration. In place of an
+     * ETag, each has its {@link io.cyxcloud.events.object.ClaimBaseline}.
+     */
     ObjectPage claims(ListQuery query);
+
+    /** Removes a batch of claims in every partition. */
+    void releaseClaims(ObjectCommand.ReleaseClaims command);
 
     /** Returns whether {@link #claims} has a key. */
     boolean isClaimed(BucketId bucket, String key);

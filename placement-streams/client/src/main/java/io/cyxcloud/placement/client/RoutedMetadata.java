@@ -117,6 +117,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -473,6 +474,15 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public List<ObjectReply> executeIn(List<Integer> partitions, ForClone command) {
+        return broadcast(partitions, command);
+    }
+
+    @Override
+    public void releaseClaims(ObjectCommand.ReleaseClaims command) {
+        var _ = broadcast(IntStream.range(0, objectPartitions()).boxed().toList(), command);
+    }
+
+    private List<ObjectReply> broadcast(List<Integer> partitions, ObjectCommand.ForBucket command) {
         Deadline until = Deadline.in(deadline);
         return client.inParallel(
                 partitions.stream()

@@ -100,7 +100,7 @@ final class CommandEffects {
         streamEvents.addAll(references);
         for (ObjectEvent event : decided) {
             if (event instanceof KeyClaimed claimed) {
-                tables.claim(claimed.bucket(), claimed.key());
+                tables.claims().add(claimed);
             }
             events.add(withoutInlineBytes(event));
         }

@@ -15,7 +15,6 @@ import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.ObjectPurged;
-import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.SystemBucket;
@@ -24,11 +23,12 @@ import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.clock.core.SenderTime;
+import io.cyxcloud.placement.object.core.ClaimDecider;
+import io.cyxcloud.placement.object.core.ClaimDecider.Writer;
 import io.cyxcloud.placement.object.core.NotificationDeriver;
 import io.cyxcloud.placement.object.core.ObjectDecider;
 import io.cyxcloud.placement.object.core.ObjectFold;
 import io.cyxcloud.placement.object.core.ObjectState;
-import io.cyxcloud.placement.object.core.ReplicationDecider;
 import io.cyxcloud.placement.object.core.StreamLease;
 import io.cyxcloud.placement.runtime.Aggregate;
 import io.cyxcloud.placement.runtime.Change;
@@ -60,10 +60,12 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     /** A command with the state that it was decided on, and the events derived from it. */
     private record Decided(
             ObjectCommand command,
+            Writer writer,
             InputRecord at,
             PartitionClock clock,
             ObjectState before,
             List<ObjectEvent> events,
+            ObjectReply reply,
             CommandEffects effects) {}
 
     private final FoldContext context;
@@ -150,28 +152,26 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
                         restores.withAnnotations(sent, clones.decide(loaded, command, clock)),
                         sent instanceof RestoreFromSnapshot ? sent : command,
                         clock);
+        Writer writer = tables.claims().writerOf(sent);
+        if (writer != Writer.OTHER && sent instanceof ForKey write) {
+            decision =
+                    ClaimDecider.amend(
+                            decision, loaded, write, writer, tables.claims().isClaimed(write));
+        }
         List<ObjectEvent> events = decision.events();
         ObjectState before = tables.withRemovedAnnotations(command, loaded, events);
 
-        Decided decided = new Decided(command, at, clock, before, events, effects);
+        Decided decided =
+                new Decided(command, writer, at, clock, before, events, decision.reply(), effects);
         return new Change<>(
                 sent.commandId(), decision.reply(), () -> store(decided), () -> outputs(decided));
     }
 
-    /** Rejects data whose lease has ended, and imports of a claimed key. */
+    /** Rejects data whose lease has ended. */
     private Decision<ObjectEvent, ObjectReply> guard(
             Decision<ObjectEvent, ObjectReply> decision,
             ObjectCommand command,
             PartitionClock clock) {
-        WriteCondition.Imported imported = ReplicationDecider.importOf(command);
-        if (imported != null
-                && imported.replica() == null
-                && command instanceof ForKey write
-                && tables.isClaimed(write.bucket(), write.key())) {
-            return rejected(
-                    Rejection.PRECONDITION_FAILED,
-                    "x-cyx-import-after: the key was changed during a read-through migration");
-        }
         long leaseMs = clock.leaseMs(command);
         return StreamLease.guardCopy(
                 StreamLease.guardRestore(
@@ -188,6 +188,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         long historyMs = decided.clock().historyMs();
         clones.apply(command, decided.before(), decided.events(), effects);
         storeForPurges(decided, effects.at());
+        tables.claims().store(command, decided.writer(), decided.reply());
         references.add(effects.streamEvents());
         // Write the time before the rows that depend on it. Readers use the opposite order.
         clocks.store(decided.clock());

@@ -4,6 +4,7 @@ import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.object.Annotation;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * 'D'  bucket(16)                                 position of the sweep of a snapshot or fork
  * 'E'  offset(8)                                  purge that no purge pass has completed yet
  * 'F'                                             history time of the latest fence for copies
+ * 'G'  bucket(16)                                 highest epoch of an announced write
  * 'K'                                             log time's distance from the brokers' clock
  * 'L'  bucket(16)                                 lifecycle configuration
  * 'N'  bucket(16)                                 notification configuration
@@ -44,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  * 'a'  bucket(16) escaped-key annotation(16)      annotation
  * 'b'  bucket(16) escaped-key version(16)         id of the annotation with a name, and the
  *      name-hash(16)                              time at which it was written
- * 'c'  bucket(16) escaped-key                     key changed during a read-through; no value
+ * 'c'  bucket(16) escaped-key                     baseline of a key changed during a read-through
+ * 'd'  bucket(16) escaped-key command(16)         announced write; 1 if it claims the key
  * 'e'  bucket(16) escaped-key sequence(8)         the key's object at the cuts since the previous
  *                                                 entry and up to this one; no value if it had none
  * 'h'  bucket(16) escaped-key version(16)         removed annotation; its text is in 'j'
@@ -391,6 +394,14 @@ final class ObjectKeys {
 
     static Bytes upload(BucketId bucket, String key, UploadId upload) {
         return new KeyBuilder('u').uuid(bucket.value()).escaped(key).uuid(upload.value()).key();
+    }
+
+    static Bytes announcedWrite(BucketId bucket, String key, CommandId write) {
+        return new KeyBuilder('d').uuid(bucket.value()).escaped(key).uuid(write.value()).key();
+    }
+
+    static Bytes announcedEpoch(BucketId bucket) {
+        return new KeyBuilder('G').uuid(bucket.value()).key();
     }
 
     static Bytes uploadedVersion(BucketId bucket, String key, VersionId version) {

@@ -16,6 +16,7 @@ import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.listing.core.Listing.Item;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -130,14 +131,17 @@ public final class ObjectScan {
         return escaped('k', 2 * Long.BYTES, query, supersededAfterTime, ObjectScan::listedObject);
     }
 
-    /** Lists the claimed keys, as objects without attributes. */
+    /** Lists the claimed keys, as objects whose ETags are the baselines. */
     Listing<ListedObject> claims(ListQuery query) {
         return escaped(
                 'c',
                 0,
                 query,
                 INCLUDE_ALL,
-                (key, _) -> new Item<>(key, null, new ListedObject(key, 0, "", 0, "")));
+                (key, row) -> {
+                    String baseline = new String(row, StandardCharsets.UTF_8);
+                    return new Item<>(key, null, new ListedObject(key, 0, baseline, 0, ""));
+                });
     }
 
     /** Lists a table whose row keys are a bucket id, an escaped object key and a suffix. */

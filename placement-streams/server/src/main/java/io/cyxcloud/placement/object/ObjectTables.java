@@ -7,8 +7,8 @@ import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AbortUpload;
 import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
+import io.cyxcloud.events.object.ObjectCommand.AnnounceWrite;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
-import io.cyxcloud.events.object.ObjectCommand.ClaimKey;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
@@ -20,6 +20,7 @@ import io.cyxcloud.events.object.ObjectCommand.ForClone;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.ReleaseClaims;
 import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
@@ -82,7 +83,7 @@ public final class ObjectTables {
     public ObjectState load(ObjectCommand command) {
         return switch (command) {
             case CommitObject commit -> state(commit, null, List.of());
-            case ClaimKey claim -> state(claim, null, List.of());
+            case AnnounceWrite announce -> state(announce, null, List.of());
             case RestoreFromSnapshot restore -> state(restore, null, List.of());
             case ForVersion forVersion -> {
                 ObjectState state = state(forVersion, null, List.of());
@@ -100,7 +101,12 @@ public final class ObjectTables {
             case FenceBucket seal -> state(seal, isEmpty(seal.bucket()));
             case UnfenceBucket unseal -> state(unseal, false);
             case ApplyBucketRules apply -> state(apply, false);
-            case ForClone _, IdleTick _, TrimHistory _, AdvancePurge _, ConfirmTime _ ->
+            case ForClone _,
+                    IdleTick _,
+                    TrimHistory _,
+                    AdvancePurge _,
+                    ConfirmTime _,
+                    ReleaseClaims _ ->
                     ObjectState.EMPTY;
         };
     }
@@ -192,7 +198,8 @@ public final class ObjectTables {
             case AbortUpload abort -> parts(abort, abort.upload());
             case ExpireUpload expire -> parts(expire, expire.upload());
             case CommitObject _,
-                    ClaimKey _,
+                    AnnounceWrite _,
+                    ReleaseClaims _,
                     RestoreFromSnapshot _,
                     ForClone _,
                     ForVersion _,
@@ -228,12 +235,8 @@ public final class ObjectTables {
         return sizes;
     }
 
-    void claim(BucketId bucket, String key) {
-        rows.mark(ObjectKeys.ofKey('c', bucket, key));
-    }
-
-    boolean isClaimed(BucketId bucket, String key) {
-        return rows.findBytes(ObjectKeys.ofKey('c', bucket, key)) != null;
+    ClaimTables claims() {
+        return new ClaimTables(rows);
     }
 
     public VersionTables versions() {

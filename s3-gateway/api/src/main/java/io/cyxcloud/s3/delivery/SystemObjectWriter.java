@@ -102,7 +102,7 @@ public final class SystemObjectWriter {
                         .withOrigin(RequestOrigin.system(task, target.name()));
         backend.readThrough()
                 .source(backend.metadata(), target)
-                .ifPresent(source -> ReadThrough.claim(backend, source, commit));
+                .ifPresent(source -> ReadThrough.beforeClientWrite(backend, source, commit));
         var _ = S3ErrorMapper.written(backend.metadata().execute(commit));
         return version;
     }

@@ -1,7 +1,7 @@
 package io.cyxcloud.s3.request;
 
 import io.cyxcloud.events.bucket.BucketVersioning;
-import io.cyxcloud.events.object.ObjectCommand.ClaimKey;
+import io.cyxcloud.events.object.ObjectCommand.AnnounceWrite;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects a bucket to the source of its migration. The source decides about a key until a client
- * changes it here. The key is then copied and <i>claimed</i>, and from then on only this cluster
- * decides.
+ * changes it here. The key is copied before the write, and <i>claimed</i> if the write succeeds.
+ * From then on only this cluster decides.
  *
  * <p>Blocking and thread-safe. A source that fails causes ServiceUnavailable, never a missing key.
  */
@@ -53,6 +53,9 @@ public interface ReadThrough {
     interface Source {
         /** The stream in the body of an object that must be {@link #read} from the source. */
         StreamId REMOTE = new StreamId(new UUID(0, 0));
+
+        /** Returns the epoch of the migration's job. */
+        long epoch();
 
         /** Returns whether the migration has copied every key. */
         boolean isCopied();
@@ -149,8 +152,8 @@ public interface ReadThrough {
     }
 
     /**
-     * Must precede each command of a request. It claims the key, or keeps a migration from undoing
-     * a client's change.
+     * Must precede each command of a request. It prepares the claim of the key, or keeps a
+     * migration from undoing a client's change.
      */
     static void beforeWrite(S3Call call, ForKey command) {
         if (!(command instanceof CommitObject
@@ -165,29 +168,44 @@ public interface ReadThrough {
                         metadata.resolve(call.bucketName())
                                 .flatMap(row -> backend.readThrough().source(metadata, row));
         if (!isMigration(call)) {
-            source.get().ifPresent(found -> claim(backend, found, command));
-        } else if ((BACKFILL.equals(call.headers().first(HEADER)) && source.get().isEmpty())
-                // The partition itself rejects an import of a claimed key.
-                || (!ImportHeaders.areGiven(call.headers())
-                        && metadata.isClaimed(command.bucket(), command.key()))) {
-            throw S3Error.PRECONDITION_FAILED.failure(
-                    "The key no longer follows the migration's source.");
+            source.get().ifPresent(found -> beforeClientWrite(backend, found, command));
+            return;
+        }
+        // The partition itself recognizes an import, and rejects it if the key is claimed.
+        boolean isImport = ImportHeaders.areGiven(call.headers());
+        if (BACKFILL.equals(call.headers().first(HEADER))) {
+            Source attached = source.get().orElseThrow(ReadThrough::noLongerFollows);
+            if (!isImport) {
+                announce(backend, attached, command, false);
+            }
+        } else if (!isImport && metadata.isClaimed(command.bucket(), command.key())) {
+            throw noLongerFollows();
         }
     }
 
-    /** Makes this cluster responsible for the key of a command. */
-    static void claim(Backend backend, Source source, ForKey command) {
+    /** Copies the key of a command, which then claims the key if it succeeds. */
+    static void beforeClientWrite(Backend backend, Source source, ForKey command) {
         if (!backend.metadata().isClaimed(command.bucket(), command.key())) {
             source.pull(command.key());
-            var _ =
-                    S3ErrorMapper.accepted(
-                            backend.metadata()
-                                    .execute(
-                                            new ClaimKey(
-                                                    backend.commandId(),
-                                                    command.bucket(),
-                                                    command.key(),
-                                                    command.origin())));
+            announce(backend, source, command, true);
         }
+    }
+
+    private static void announce(Backend backend, Source source, ForKey write, boolean claims) {
+        var announcement =
+                new AnnounceWrite(
+                        backend.commandId(),
+                        write.bucket(),
+                        write.key(),
+                        write.commandId(),
+                        claims,
+                        source.epoch(),
+                        write.origin());
+        var _ = S3ErrorMapper.accepted(backend.metadata().execute(announcement));
+    }
+
+    private static S3Exception noLongerFollows() {
+        return S3Error.PRECONDITION_FAILED.failure(
+                "The key no longer follows the migration's source.");
     }
 }

@@ -59,6 +59,11 @@ record AttachedSource(
     private static final int CHUNK_BYTES = 64 << 20;
 
     @Override
+    public long epoch() {
+        return migration.job().lease().epoch();
+    }
+
+    @Override
     public boolean isCopied() {
         return migration.hasCopiedAll();
     }
@@ -212,7 +217,7 @@ record AttachedSource(
 
     private void copy(String key) throws IOException {
         RunLedger ledger = new RunLedger(bucket.name(), MigrationProgress.START, _ -> {}, _ -> {});
-        ledger.skip(this::isClaimed);
+        ledger.targetOfPull(local());
         RemoteBucket remote = remote();
         new KeyMigration(
                         remote,
@@ -224,7 +229,11 @@ record AttachedSource(
     }
 
     private boolean isClaimed(String key) {
-        return metadata.isClaimed(bucket.bucket(), key);
+        return local().isClaimed(key);
+    }
+
+    private LocalBucket local() {
+        return new LocalBucket(metadata, bucket);
     }
 
     private RemoteBucket remote() throws IOException {

@@ -9,6 +9,8 @@ import io.cyxcloud.jobs.migration.core.MigrationProgress;
 import io.cyxcloud.jobs.migration.core.RunMode;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
+import io.cyxcloud.placement.api.query.ListedObject;
+import io.cyxcloud.placement.api.query.ObjectPage;
 import io.cyxcloud.s3.protocol.core.Headers;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -118,6 +120,7 @@ public final class BucketMigration {
         int keyCount = migrate(page, at.finishedKey());
         if (page.next().isEmpty()) {
             findExtraKeys();
+            findConflicts();
             settings.finish();
             ledger.finishPage(keyCount, at.page(), at.finishedKey());
             return false;
@@ -190,6 +193,36 @@ public final class BucketMigration {
             return;
         }
         var _ = scanTarget(true);
+    }
+
+    /** Finds the keys that have changed on both sides of a read-through. */
+    private void findConflicts() throws IOException {
+        LocalBucket local = ledger.local().orElse(null);
+        String after = "";
+        for (boolean hasMore = true; local != null && hasMore; ) {
+            ObjectPage page = local.claims(after);
+            Map<String, String> baselines =
+                    page.entries().stream()
+                            .collect(Collectors.toMap(ListedObject::key, ListedObject::etag));
+            ParallelKeys.forEach(
+                    baselines.keySet(),
+                    key -> checkClaim(key, Objects.requireNonNull(baselines.get(key))));
+            after = page.nextStartAfter();
+            hasMore = page.truncated();
+        }
+    }
+
+    private void checkClaim(String key, String baseline) throws IOException {
+        ClaimCheck check = new ClaimCheck(source, target);
+        try {
+            Retries.of(_ -> check.conflict(key, baseline))
+                    .ifPresent(text -> ledger.conflict(key, text));
+        } catch (IOException e) {
+            if (Retries.isTransient(e)) {
+                throw e;
+            }
+            ledger.conflict(key, "it has changed here, and cannot be compared: " + e.getMessage());
+        }
     }
 
     private long scanTarget(boolean compares) throws IOException {

@@ -4,15 +4,17 @@ import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.object.ObjectCommand.ReleaseClaims;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.migration.core.MigrationProgress;
 import io.cyxcloud.jobs.migration.core.RunMode;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.ListQuery;
-import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.UUID;
 
 /** A bucket's latest migration: a view of its job. */
 public record Migration(JobRow job) {
@@ -35,16 +37,30 @@ public record Migration(JobRow job) {
         }
     }
 
-    /** Returns a test for the keys that clients have changed during a read-through. */
-    public static Predicate<String> claims(Metadata metadata, String bucket) {
-        BucketRow row = metadata.bucket(bucket).orElse(null);
-        return row == null
-                        || (attached(metadata, bucket).isEmpty()
-                                && metadata.claims(new ListQuery(row.bucket(), "", "", "", 1))
-                                        .entries()
-                                        .isEmpty())
-                ? _ -> false
-                : key -> metadata.isClaimed(row.bucket(), key);
+    /**
+     * Removes a bucket's claims if its latest job is a cancelled read-through. It is safe to
+     * repeat, and must precede whatever replaces or relies on that job.
+     */
+    public static void releaseCancelledClaims(Metadata metadata, String bucket) {
+        while (true) {
+            JobRow job = metadata.job(JobKind.MIGRATION.id(bucket)).orElse(null);
+            if (job == null
+                    || job.state() != JobState.CANCELLED
+                    || !job.spec().keepsSecret()
+                    || new Migration(job).readsThrough()
+                    || !hasClaims(metadata, job.spec().bucket())) {
+                return;
+            }
+            metadata.releaseClaims(
+                    new ReleaseClaims(
+                            new CommandId(UUID.randomUUID()),
+                            job.spec().bucket(),
+                            job.lease().epoch()));
+        }
+    }
+
+    static boolean hasClaims(Metadata metadata, BucketId bucket) {
+        return !metadata.claims(new ListQuery(bucket, "", "", "", 1)).entries().isEmpty();
     }
 
     public Plan plan() {

@@ -10,11 +10,13 @@ import java.io.InterruptedIOException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Counts the work of one run, collects its findings, and limits its rate. Thread-safe. */
 public final class RunLedger {
@@ -34,6 +36,7 @@ public final class RunLedger {
     private MigrationTotals totals;
     private volatile Predicate<String> isClaimed = _ -> false;
     private volatile boolean readsThrough;
+    private volatile @Nullable LocalBucket local;
 
     /** A resumed run finds these again, so they count only when their page is finished. */
     private long pendingProblems;
@@ -95,16 +98,30 @@ public final class RunLedger {
         }
     }
 
-    /** Leaves out the keys that clients change during a read-through, before or during the run. */
-    public void skip(Predicate<String> claimed) {
-        isClaimed = claimed;
+    /** Reports a problem with a claimed key. */
+    void conflict(String key, String text) {
+        report(MigrationFinding.Level.PROBLEM, key, text);
     }
 
     /**
-     * Leaves the settings to the clients, who have used the bucket since the settings were copied.
+     * Makes the run aware of its target's metadata. It then leaves alone the keys that clients
+     * change during a read-through, and the settings of a bucket that reads through.
      */
-    public void readThrough(boolean isAttached) {
-        readsThrough = isAttached;
+    public void target(LocalBucket known) {
+        local = known;
+        isClaimed = known.claimed();
+        readsThrough = known.readsThrough();
+    }
+
+    /** Does the same for the copy of one key of a bucket that reads through. */
+    void targetOfPull(LocalBucket known) {
+        local = known;
+        isClaimed = known::isClaimed;
+    }
+
+    /** Returns the target's metadata, unless the run has only the S3 API. */
+    Optional<LocalBucket> local() {
+        return Optional.ofNullable(local);
     }
 
     boolean readsThrough() {
@@ -116,7 +133,7 @@ public final class RunLedger {
         if (skipped) {
             note(
                     key,
-                    "keys that clients have changed here were copied before that, and are not compared again");
+                    "keys that clients have changed here were copied before that, and are checked only for later changes at the source");
         }
         return skipped;
     }

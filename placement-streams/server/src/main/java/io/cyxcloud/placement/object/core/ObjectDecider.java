@@ -5,8 +5,8 @@ import io.cyxcloud.events.bucket.DefaultRetention;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AbortUpload;
 import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
+import io.cyxcloud.events.object.ObjectCommand.AnnounceWrite;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
-import io.cyxcloud.events.object.ObjectCommand.ClaimKey;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
@@ -17,6 +17,7 @@ import io.cyxcloud.events.object.ObjectCommand.ForClone;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.ReleaseClaims;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
@@ -26,7 +27,6 @@ import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
-import io.cyxcloud.events.object.ObjectEvent.KeyClaimed;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition;
@@ -92,7 +92,7 @@ public final class ObjectDecider {
                                             apply.lifecycle(),
                                             apply.notifications()))
                             : Decision.reply(new ObjectAccepted());
-            case IdleTick _, TrimHistory _, AdvancePurge _, ConfirmTime _ ->
+            case IdleTick _, TrimHistory _, AdvancePurge _, ConfirmTime _, ReleaseClaims _ ->
                     Decision.reply(new ObjectAccepted());
             case ForClone _ ->
                     throw new IllegalArgumentException("CloneDecider decides " + command);
@@ -121,10 +121,7 @@ public final class ObjectDecider {
         }
         return switch (command) {
             case CommitObject commit -> commit(state, commit, logMs);
-            case ClaimKey claim ->
-                    Decision.of(
-                            new ObjectAccepted(),
-                            new KeyClaimed(claim.bucket(), claim.key(), claim.origin()));
+            case AnnounceWrite _ -> Decision.reply(new ObjectAccepted());
             // It has become a CommitObject if the snapshot has the key.
             case RestoreFromSnapshot _ ->
                     rejected(Rejection.NO_SUCH_VERSION, "the snapshot no longer has the key");
