@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * changes it here. The key is copied before the write, and <i>claimed</i> if the write succeeds.
  * From then on only this cluster decides.
  *
- * <p>Blocking and thread-safe. A source that fails causes ServiceUnavailable, never a missing key.
+ * <p>Blocking and thread-safe. A source that fails causes ServiceUnavailable, or InvalidBucketState
+ * if a retry cannot help, but never a missing key.
  */
 public interface ReadThrough {
     ReadThrough NONE = (_, _) -> Optional.empty();

@@ -15,12 +15,14 @@ import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.ingest.api.BodySink;
 import io.cyxcloud.jobs.copy.RemoteBucket;
+import io.cyxcloud.jobs.copy.Retries;
 import io.cyxcloud.jobs.copy.VersionReader;
 import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
 import io.cyxcloud.jobs.copy.core.ListingPage;
 import io.cyxcloud.jobs.migration.core.MergedListing;
 import io.cyxcloud.jobs.migration.core.MigrationProgress;
 import io.cyxcloud.jobs.migration.core.RunMode;
+import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.jobs.s3client.http.ResponseStream;
 import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.Metadata;
@@ -77,10 +79,11 @@ record AttachedSource(
         }
         try {
             RemoteBucket remote = remote();
-            Headers head = remote.head(key);
+            Headers head = new SourceKeys(remote).head(key);
             if (head == null) {
-                var _ = remote.client().call(remote.request("HEAD", "")); // The bucket may be gone.
-
+                if (remote.head("") == null) {
+                    throw new ProtocolException("the source no longer has the bucket");
+                }
                 return local.row() == null ? local : found(null);
             }
             ListedKeyVersion version = RemoteBucket.described(key, null, head);
@@ -103,7 +106,7 @@ record AttachedSource(
                                             .requireReadable()
                                             .carried(AttributePath.MIGRATE)));
         } catch (IOException e) {
-            throw unavailable(e);
+            throw failure(e);
         }
     }
 
@@ -142,7 +145,7 @@ record AttachedSource(
             for (long left = length; left > 0; ) {
                 byte[] piece = body.readNBytes((int) Math.min(left, BUFFER_BYTES));
                 if (piece.length == 0) {
-                    throw unavailable(new EOFException("the object ended early"));
+                    throw failure(new EOFException("the object ended early"));
                 }
                 left -= piece.length;
                 sink.write(Unpooled.wrappedBuffer(piece));
@@ -174,7 +177,7 @@ record AttachedSource(
             }
             return body;
         } catch (IOException e) {
-            throw unavailable(e);
+            throw failure(e);
         }
     }
 
@@ -199,8 +202,13 @@ record AttachedSource(
 
                 position.putAll(page.next());
             }
-        } catch (IOException | IllegalArgumentException e) {
-            throw unavailable(e);
+        } catch (IOException e) {
+            if (SourceKeys.isInvalidName(e)) {
+                return ObjectPage.EMPTY;
+            }
+            throw failure(e);
+        } catch (IllegalArgumentException e) {
+            throw failure(new ProtocolException(e.getMessage()));
         }
     }
 
@@ -211,7 +219,7 @@ record AttachedSource(
                 sources.pulls().await(new ObjectName(bucket.bucket(), key), this::copy);
             }
         } catch (IOException e) {
-            throw unavailable(e);
+            throw failure(e);
         }
     }
 
@@ -241,13 +249,30 @@ record AttachedSource(
     }
 
     /** The cause can name internal addresses, so only the log has it. */
-    private S3Exception unavailable(Exception cause) {
+    private S3Exception failure(IOException cause) {
         LOG.warn(
                 "cannot read {} from {}: {}",
                 bucket.name(),
                 migration.plan().endpoint(),
                 cause.getMessage());
-        return S3Error.SERVICE_UNAVAILABLE.failure(
-                "The bucket is being migrated, and its source cannot be read. The gateway's log has the cause.");
+        if (mayPass(cause)) {
+            return S3Error.SERVICE_UNAVAILABLE.failure(
+                    "The bucket is being migrated, and its source cannot be read. The gateway's log has the cause.");
+        }
+        String reason =
+                cause instanceof RejectedRequestException rejected
+                        ? "HTTP %d %s".formatted(rejected.status(), rejected.code()).strip()
+                        : "an unusable response";
+        return S3Error.INVALID_BUCKET_STATE.failure(
+                "The bucket is being migrated, and this cannot be taken from its source (%s). The gateway's log has the cause."
+                        .formatted(reason));
+    }
+
+    /** Returns whether a retry may succeed, also after a race with a write or on a full disk. */
+    private static boolean mayPass(IOException failure) {
+        return Retries.isTransient(failure)
+                || (failure instanceof RejectedRequestException rejected
+                        && Set.of(404, 412, 507).contains(rejected.status())
+                        && !rejected.code().equals("NoSuchBucket"));
     }
 }

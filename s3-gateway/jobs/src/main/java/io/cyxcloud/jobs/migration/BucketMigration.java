@@ -238,7 +238,8 @@ public final class BucketMigration {
                         found,
                         (key, _) -> {
                             // A listing alone proves nothing, because some sources hide keys.
-                            if (source.head(key) == null && source.versionsOf(key).isEmpty()) {
+                            SourceKeys atSource = new SourceKeys(source);
+                            if (atSource.head(key) == null && atSource.versionsOf(key).isEmpty()) {
                                 keys.run(key, List.of(), target.versionsOf(key));
                             }
                         });

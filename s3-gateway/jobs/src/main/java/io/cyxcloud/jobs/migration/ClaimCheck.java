@@ -39,7 +39,7 @@ record ClaimCheck(RemoteBucket source, RemoteBucket target) {
 
     private static @Nullable RemoteVersion current(RemoteBucket bucket, String key)
             throws IOException {
-        Headers head = bucket.head(key);
+        Headers head = new SourceKeys(bucket).head(key);
         return head == null
                 ? null
                 : VersionReader.read(

@@ -124,8 +124,9 @@ record KeyMigration(
                     if (ledger.skips(key)) {
                         return false;
                     }
-                    List<ListedKeyVersion> listed = source.versionsOf(key);
-                    Headers hidden = listed.isEmpty() ? source.head(key) : null;
+                    SourceKeys keys = new SourceKeys(source);
+                    List<ListedKeyVersion> listed = keys.versionsOf(key);
+                    Headers hidden = listed.isEmpty() ? keys.head(key) : null;
                     List<ListedKeyVersion> atSource =
                             hidden == null
                                     ? listed

@@ -48,7 +48,9 @@ final class KeyPulls implements AutoCloseable {
             throw S3Error.SLOW_DOWN.failure(
                     "The object is being copied from the migration's source. Try again.");
         } catch (ExecutionException e) {
-            throw new IOException(Objects.requireNonNull(e.getCause()).getMessage(), e);
+            throw e.getCause() instanceof IOException cause
+                    ? cause
+                    : new IOException(Objects.requireNonNull(e.getCause()).getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException();
