@@ -219,6 +219,8 @@ public final class MigrationRoutes {
                     "%s is not empty. A read-through shows the source's keys instead, so it needs --delete"
                             .formatted(bucket));
         }
+        RunLedger ledger = new RunLedger(bucket, MigrationProgress.START, _ -> {}, _ -> {});
+        ledger.target(LocalBucket.of(cluster.metadata(), cluster.jobSecrets().keys(), bucket));
         try (RawS3Client source = request.source().open();
                 RawS3Client target = openTarget()) {
             if (id.toString()
@@ -227,14 +229,7 @@ public final class MigrationRoutes {
                                     .first(HeadBucket.ID_HEADER))) {
                 throw AdminException.invalid("a bucket cannot read through to itself");
             }
-            new BucketMigration(
-                            source,
-                            bucket,
-                            target,
-                            bucket,
-                            RunMode.COPY,
-                            request.delete(),
-                            new RunLedger(bucket, MigrationProgress.START, _ -> {}, _ -> {}))
+            new BucketMigration(source, bucket, target, bucket, RunMode.COPY, request.delete(), ledger)
                     .prepareReadThrough();
         } catch (IOException e) {
             throw AdminException.conflict(
@@ -280,7 +275,8 @@ public final class MigrationRoutes {
     }
 
     private Jobs.Outcome compare(
-            Metadata metadata, MigrationApi.CheckRequest request, Jobs.Progress progress) {
+            Metadata metadata, MigrationApi.CheckRequest request, Jobs.Progress progress)
+            throws IOException, InterruptedException {
         RunLedger ledger =
                 new RunLedger(
                         request.bucket(),
@@ -293,7 +289,7 @@ public final class MigrationRoutes {
                         keyCount -> progress.set(keyCount, 0));
         ledger.limitRate(RateLimit.of(request.rate()));
         Migration.releaseCancelledClaims(metadata, request.bucket());
-        ledger.target(LocalBucket.of(metadata, request.bucket()));
+        ledger.target(LocalBucket.of(metadata, cluster.jobSecrets().keys(), request.bucket()));
         try (RawS3Client source = request.source().open();
                 RawS3Client target = openTarget()) {
 

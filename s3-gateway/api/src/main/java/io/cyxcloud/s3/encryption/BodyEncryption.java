@@ -35,7 +35,7 @@ public record BodyEncryption(
         @Nullable Encryption encryption,
         Map<String, String> responseHeaders) {
     /** S3's name for the default key, used when a client requests SSE-KMS without a key id. */
-    private static final String DEFAULT_KMS_KEY = "aws/s3";
+    public static final String DEFAULT_KMS_KEY = "aws/s3";
 
     /**
      * Returns the backend that reads and writes the body with this key.

@@ -241,7 +241,7 @@ record AttachedSource(
     }
 
     private LocalBucket local() {
-        return new LocalBucket(metadata, bucket);
+        return new LocalBucket(metadata, sources.keys(), bucket);
     }
 
     private RemoteBucket remote() throws IOException {

@@ -1,7 +1,12 @@
 package io.cyxcloud.jobs.migration;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.s3.encryption.core.BucketEncryption;
+import io.cyxcloud.s3.encryption.core.RequestedEncryption.SseKms;
 import io.cyxcloud.s3.protocol.core.XmlElement;
+import io.cyxcloud.s3.protocol.core.XmlWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -36,6 +41,23 @@ public final class CanonicalSettings {
             }
         }
         return texts;
+    }
+
+    /** Returns a ServerSideEncryptionConfiguration. */
+    static byte[] document(BucketEncryption encryption) {
+        XmlWriter xml = XmlWriter.document("ServerSideEncryptionConfiguration").open("Rule");
+        xml.open("ApplyServerSideEncryptionByDefault");
+        if (encryption.byDefault() instanceof SseKms kms) {
+            xml.text("SSEAlgorithm", "aws:kms");
+            Optional.ofNullable(kms.name()).ifPresent(name -> xml.text("KMSMasterKeyID", name));
+            xml.close().text("BucketKeyEnabled", kms.bucketKey());
+        } else {
+            xml.text("SSEAlgorithm", "AES256").close();
+        }
+        if (encryption.blocksCustomerKeys()) {
+            xml.open("BlockedEncryptionTypes").text("EncryptionType", "SSE-C").close();
+        }
+        return xml.finish().getBytes(StandardCharsets.UTF_8);
     }
 
     /** Returns a policy with sorted lists, because MinIO's order changes between requests. */

@@ -1,9 +1,20 @@
 package io.cyxcloud.jobs.migration;
 
+import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
+import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.Quota;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.BucketReply.BucketRejected;
 import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.api.query.ObjectPage;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.client.QuotaDocument;
+import java.net.ProtocolException;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -12,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param row null if the bucket does not exist, as in a dry run
  */
-public record LocalBucket(Metadata metadata, @Nullable BucketRow row) {
-    public static LocalBucket of(Metadata metadata, String name) {
-        return new LocalBucket(metadata, metadata.bucket(name).orElse(null));
+public record LocalBucket(Metadata metadata, KeyRing keys, @Nullable BucketRow row) {
+    public static LocalBucket of(Metadata metadata, KeyRing keys, String name) {
+        return new LocalBucket(metadata, keys, metadata.bucket(name).orElse(null));
     }
 
     /** Returns whether clients have used the bucket since its settings were copied. */
@@ -31,6 +42,43 @@ public record LocalBucket(Metadata metadata, @Nullable BucketRow row) {
 
     boolean isClaimed(String key) {
         return row != null && metadata.isClaimed(row.bucket(), key);
+    }
+
+    /** Returns whether new objects can be encrypted with a named key. */
+    boolean hasKey(String name) {
+        try {
+            var _ = keys.named(name, "");
+            return true;
+        } catch (IngestException e) {
+            if (e.kind() == IngestException.Kind.NO_SUCH_KEY
+                    || e.kind() == IngestException.Kind.KEY_DISABLED) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    Quota quota() {
+        return row == null ? Quota.NONE : QuotaDocument.read(metadata, row.name());
+    }
+
+    /** Sets the quota's size, and keeps its other limits. */
+    void limitSize(long sizeBytesMax) throws ProtocolException {
+        BucketRow bucket = Objects.requireNonNull(row);
+        Quota before = quota();
+        var command =
+                new ConfigureBucket(
+                        new CommandId(UUID.randomUUID()),
+                        bucket.name(),
+                        BucketSetting.QUOTA,
+                        QuotaDocument.of(
+                                new Quota(
+                                        sizeBytesMax, before.objectCountMax(), before.bucketCountMax())),
+                        System.currentTimeMillis(),
+                        bucket.bucket());
+        if (metadata.execute(command) instanceof BucketRejected rejected) {
+            throw new ProtocolException(rejected.detail());
+        }
     }
 
     /** Returns a page of {@link Metadata#claims}. */

@@ -63,7 +63,7 @@ public final class MigrationJob implements JobWork {
         this.reported = migration.progress().totals();
         this.ledger = new RunLedger(bucket, migration.progress(), _ -> {}, _ -> {});
         ledger.limitRate(run.limit());
-        ledger.target(LocalBucket.of(run.metadata(), bucket));
+        ledger.target(LocalBucket.of(run.metadata(), secrets.keys(), bucket));
         this.source = secrets.decrypt(run.job(), RemoteStore.class).open();
         String access = migration.readsThrough() ? ReadThrough.BACKFILL : ReadThrough.LOCAL;
         this.target = gateway.get().sending(ReadThrough.HEADER, access).fencedBy(run::requireLease);

@@ -3,6 +3,7 @@ package io.cyxcloud.jobs.migration;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.RemovalCause;
+import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.engine.JobSecrets;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
@@ -86,6 +87,10 @@ public final class ReadThroughSources implements ReadThrough, AutoCloseable {
             own = gateway.get().sending(HEADER, BACKFILL);
         }
         return own;
+    }
+
+    KeyRing keys() {
+        return secrets.keys();
     }
 
     KeyPulls pulls() {

@@ -9,6 +9,10 @@ import io.cyxcloud.jobs.migration.core.RunMode;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.s3.cors.core.CorsRules;
+import io.cyxcloud.s3.encryption.BodyEncryption;
+import io.cyxcloud.s3.encryption.core.BucketEncryption;
+import io.cyxcloud.s3.encryption.core.BucketProtection;
+import io.cyxcloud.s3.encryption.core.RequestedEncryption.SseKms;
 import io.cyxcloud.s3.lifecycle.core.LifecycleParser;
 import io.cyxcloud.s3.policy.core.BucketPolicy;
 import io.cyxcloud.s3.protocol.core.S3Exception;
@@ -19,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -35,14 +40,19 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
     private static final List<String> COPIED =
             List.of(
                     "object-lock",
+                    "encryption",
                     "tagging",
                     "cors",
                     "website",
                     "publicAccessBlock",
                     "policy",
-                    "lifecycle");
+                    "lifecycle",
+                    "quota");
 
-    /** Each names something of the source, such as a queue or a key, if it has such an element. */
+    /** A read-through gets these at the end of its first run, because they would hinder the copy. */
+    private static final Set<String> LATE = Set.of("lifecycle", "quota");
+
+    /** Each names something of the source, such as a queue, if it has such an element. */
     private static final Map<String, Pattern> NOT_COPIED =
             new TreeMap<>(
                     Map.of(
@@ -52,8 +62,6 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
                             Pattern.compile("^Rule"),
                             "logging",
                             Pattern.compile("^LoggingEnabled"),
-                            "encryption",
-                            Pattern.compile("KMSMasterKeyID="),
                             "acl",
                             Pattern.compile(
                                     "URI=|Permission=(?!FULL_CONTROL)|Grant\\[.*Grant\\[")));
@@ -66,14 +74,22 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
         if (source.locked() && !target.hasObjectLock()) {
             migrate("object-lock");
         }
+        try {
+            migrate("encryption"); // The copies are encrypted with it.
+        } catch (IOException e) {
+            if (Retries.isTransient(e)) {
+                throw e;
+            }
+            // finish() reports it.
+        }
     }
 
-    /** Also copies every setting but the lifecycle, which must not see partly copied keys. */
+    /** Also copies every setting but the {@link #LATE} ones. */
     void prepareForClients() throws IOException {
         prepare();
         for (String setting : COPIED) {
             try {
-                if (!setting.equals("lifecycle")) {
+                if (!LATE.contains(setting)) {
                     migrate(setting);
                 }
             } catch (ProtocolException | RejectedRequestException e) {
@@ -109,6 +125,99 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
     }
 
     private void migrate(String setting) throws IOException {
+        switch (setting) {
+            case "quota" -> migrateQuota();
+            case "encryption" -> migrateEncryption();
+            default -> migrateDocument(setting);
+        }
+    }
+
+    private void migrateQuota() throws IOException {
+        LocalBucket local = ledger.local().orElse(null);
+        if (local == null) {
+            return;
+        }
+        long wantedBytes = SourceQuota.sizeBytesMax(source, text -> ledger.note("", text));
+        long foundBytes = local.quota().sizeBytesMax();
+        if (wantedBytes == 0 || wantedBytes == foundBytes || !mayCopy("quota", foundBytes > 0)) {
+            return;
+        }
+        if (mode == RunMode.COPY) {
+            local.limitSize(wantedBytes);
+        } else {
+            reportMissing("quota");
+        }
+    }
+
+    /** Every bucket here has SSE-S3, so only a source that asks for more has a setting to copy. */
+    private void migrateEncryption() throws IOException {
+        BucketEncryption wanted = encryption(source);
+        BucketEncryption found = encryption(target);
+        if (wanted.byDefault() instanceof SseKms kms) {
+            // MinIO allows this prefix before a key's name.
+            String name = kms.name() == null ? null : kms.name().replaceFirst("^arn:aws:kms:", "");
+            String needed = Objects.requireNonNullElse(name, BodyEncryption.DEFAULT_KMS_KEY);
+            if (ledger.local().filter(local -> local.hasKey(needed)).isPresent()) {
+                wanted =
+                        new BucketEncryption(
+                                new SseKms(name, "", kms.bucketKey()), wanted.blocksCustomerKeys());
+            } else if (found.byDefault() instanceof SseKms) {
+                ledger.note("", "the default encryption has another key here than " + needed);
+                wanted = new BucketEncryption(found.byDefault(), wanted.blocksCustomerKeys());
+            } else {
+                throw new ProtocolException(
+                        "create the encryption key %s here, or give the bucket another SSE-KMS key"
+                                .formatted(needed));
+            }
+        }
+        if (wanted.equals(BucketEncryption.NONE)
+                || wanted.equals(found)
+                || !mayCopy("encryption", !found.equals(BucketEncryption.NONE))) {
+            return;
+        }
+        copy("encryption", CanonicalSettings.document(wanted));
+    }
+
+    private static BucketEncryption encryption(RemoteBucket bucket) throws IOException {
+        byte[] document = bucket.subresource(bucket.request("GET", ""), "encryption");
+        if (document == null || RawS3Client.parse(document).children().isEmpty()) {
+            return BucketEncryption.NONE;
+        }
+        try {
+            return BucketProtection.storedEncryption(
+                    BucketProtection.encryption(document).getBytes(StandardCharsets.UTF_8));
+        } catch (S3Exception e) {
+            throw new ProtocolException(e.text());
+        }
+    }
+
+    /** Returns whether a setting that differs is to be copied, or else reports the difference. */
+    private boolean mayCopy(String setting, boolean isSetHere) throws ProtocolException {
+        if (isLeftToClients(setting, isSetHere)) {
+            return false;
+        }
+        requireUnset(isSetHere);
+        return true;
+    }
+
+    private static void requireUnset(boolean isSetHere) throws ProtocolException {
+        if (isSetHere) {
+            throw new ProtocolException(
+                    "this bucket already has a different one; remove that to copy it");
+        }
+    }
+
+    private boolean isLeftToClients(String setting, boolean isSetHere) {
+        boolean isLeft = ledger.readsThrough() && (isSetHere || !LATE.contains(setting));
+        if (isLeft) {
+            ledger.note(
+                    "",
+                    "the %s setting has changed since the read-through began".formatted(setting));
+        }
+        return isLeft;
+    }
+
+    private void migrateDocument(String setting) throws IOException {
         byte[] document = source.subresource(source.request("GET", ""), setting);
         if (document != null && setting.equals("lifecycle")) {
             document = portableLifecycle(document);
@@ -130,10 +239,7 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
         if (found.equals(wanted)) {
             return;
         }
-        if (ledger.readsThrough() && !(setting.equals("lifecycle") && found.isEmpty())) {
-            ledger.note(
-                    "",
-                    "the %s setting has changed since the read-through began".formatted(setting));
+        if (isLeftToClients(setting, !found.isEmpty())) {
             return;
         }
         if (document == null || wanted.isEmpty()) {
@@ -143,14 +249,15 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
                             .formatted(setting));
             return;
         }
-        if (!found.isEmpty()) {
-            throw new ProtocolException(
-                    "this bucket already has a different one; remove that to copy it");
-        }
+        requireUnset(!found.isEmpty());
         if (setting.equals("policy") && mode == RunMode.COPY) {
             migrate("publicAccessBlock"); // Without it, the policy could make the bucket public.
         }
         validate(setting, document);
+        copy(setting, document);
+    }
+
+    private void copy(String setting, byte[] document) throws IOException {
         if (mode == RunMode.COPY) {
             var _ = target.client().call(target.request("PUT", "").with(setting, ""), document);
         } else {
