@@ -269,6 +269,9 @@ public interface Metadata extends AutoCloseable {
      */
     ObjectPage claims(ListQuery query);
 
+    /** Returns the log time of a key's latest purge in Unix ms, or 0 if there was none. */
+    long purgedMs(BucketId bucket, String key);
+
     /** Removes a batch of claims in every partition. */
     void releaseClaims(ObjectCommand.ReleaseClaims command);
 

@@ -49,6 +49,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindInlineVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindKeyUses;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindLastChange;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindLastPurge;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPacks;
@@ -75,6 +76,7 @@ import io.cyxcloud.placement.api.query.MetadataResponse.HistoryResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.JobsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.KeyUsesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.LastChangeResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.LastPurgeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectPageResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.PacksResponse;
@@ -365,6 +367,12 @@ public final class RoutedMetadata implements Metadata {
                 retained.stream().mapToLong(HistoryResponse::fromMs).max().orElse(0),
                 retained.stream().mapToLong(HistoryResponse::historyWindowMs).min().orElse(0),
                 retained.stream().map(HistoryResponse::historyMs).toList());
+    }
+
+    @Override
+    public long purgedMs(BucketId bucket, String key) {
+        var query = new FindLastPurge(commands.partitionOf(bucket, key), bucket, key);
+        return client.query(query, LastPurgeResponse.class, Deadline.in(deadline)).logMs();
     }
 
     @Override

@@ -27,6 +27,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindInlineVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindKeyUses;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindLastChange;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindLastPurge;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectCounts;
@@ -60,6 +61,7 @@ import io.cyxcloud.placement.api.query.MetadataResponse.DigestResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.EntitiesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.IdentityOutcomeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.LastChangeResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.LastPurgeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.NotOwnerResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectCountsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectOutcomeResponse;
@@ -193,6 +195,7 @@ public final class QueryService implements MetadataRoute {
                         FindSharedPurges _,
                         FindHistory _,
                         FindLastChange _,
+                        FindLastPurge _,
                         FindStoredSize _,
                         FindAnnotations _,
                         FindClones _,
@@ -370,6 +373,8 @@ public final class QueryService implements MetadataRoute {
             case FindHistory _ -> ObjectResponses.history(view);
             case FindLastChange find ->
                     new LastChangeResponse(view.changedMs(find.bucket(), find.key()));
+            case FindLastPurge find ->
+                    new LastPurgeResponse(view.purgedMs(find.bucket(), find.key()));
             case FindAnnotations find -> view.annotations(find);
             case FindClones find -> view.clones(find);
             case FindUnreplicated find -> view.unreplicated(find);

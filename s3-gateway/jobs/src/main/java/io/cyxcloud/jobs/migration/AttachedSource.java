@@ -88,23 +88,27 @@ record AttachedSource(
             }
             ListedKeyVersion version = RemoteBucket.described(key, null, head);
             ObjectVersion copy = local.row() == null ? null : local.row().version();
-            return copy != null
-                            && version.isSameAs(
-                                    new ListedKeyVersion(
-                                            key,
-                                            null,
-                                            false,
-                                            true,
-                                            copy.etag(),
-                                            copy.sizeBytes(),
-                                            copy.modifiedMs()))
-                    ? local
-                    : found(
-                            row(
-                                    version,
-                                    VersionReader.read(remote, version, head, SHOWN::contains)
-                                            .requireReadable()
-                                            .carried(AttributePath.MIGRATE)));
+            if (copy != null
+                    && version.isSameAs(
+                            new ListedKeyVersion(
+                                    key,
+                                    null,
+                                    false,
+                                    true,
+                                    copy.etag(),
+                                    copy.sizeBytes(),
+                                    copy.modifiedMs()))) {
+                return local;
+            }
+            if (version.modifiedMs() <= local().purgedMs(key)) {
+                return local;
+            }
+            return found(
+                    row(
+                            version,
+                            VersionReader.read(remote, version, head, SHOWN::contains)
+                                    .requireReadable()
+                                    .carried(AttributePath.MIGRATE)));
         } catch (IOException e) {
             throw failure(e);
         }

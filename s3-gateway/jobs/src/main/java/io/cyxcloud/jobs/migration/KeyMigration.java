@@ -15,12 +15,14 @@ import io.cyxcloud.s3.request.ImportHeaders;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ProtocolException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +43,12 @@ record KeyMigration(
      * Takes both sides as they are listed. After a failure, the key's later versions are not
      * copied.
      */
-    void run(String key, List<ListedKeyVersion> atSource, List<ListedKeyVersion> atTarget)
+    void run(String key, List<ListedKeyVersion> listed, List<ListedKeyVersion> atTarget)
             throws IOException {
+        List<ListedKeyVersion> purged = purged(key, listed, atTarget);
+        Set<ListedKeyVersion> withheld = Set.copyOf(purged);
+        List<ListedKeyVersion> atSource =
+                listed.stream().filter(version -> !withheld.contains(version)).toList();
         KeyPlan plan =
                 KeyPlan.of(
                         ListingPage.oldestFirst(atSource),
@@ -101,6 +107,11 @@ record KeyMigration(
         } else if (mode != RunMode.COPY) {
             plan.copied().forEach(pair -> ledger.count(pair.source()));
         }
+        purged.forEach(version ->
+                ledger.problem(
+                        key,
+                        version.label()
+                                + " is not copied, because the key was purged here since; delete it at the source, or write it again"));
         plan.blocked()
                 .forEach(version ->
                         ledger.problem(
@@ -112,6 +123,21 @@ record KeyMigration(
                 removeExtra(version);
             }
         }
+    }
+
+    /** Returns the source's versions that the target lacks, and that a purge may have removed. */
+    private List<ListedKeyVersion> purged(
+            String key, List<ListedKeyVersion> atSource, List<ListedKeyVersion> atTarget) {
+        Set<ListedKeyVersion.Identity> copied =
+                atTarget.stream().map(ListedKeyVersion::identity).collect(Collectors.toSet());
+        List<ListedKeyVersion> lacking =
+                atSource.stream().filter(version -> !copied.contains(version.identity())).toList();
+        LocalBucket local = ledger.local().orElse(null);
+        if (local == null || lacking.isEmpty()) {
+            return List.of();
+        }
+        long purgedMs = local.purgedMs(key);
+        return lacking.stream().filter(version -> version.modifiedMs() <= purgedMs).toList();
     }
 
     /**
@@ -131,11 +157,14 @@ record KeyMigration(
                             hidden == null
                                     ? listed
                                     : List.of(RemoteBucket.described(key, null, hidden));
-                    run(key, atSource, target.versionsOf(key));
+                    List<ListedKeyVersion> atTarget = target.versionsOf(key);
+                    List<ListedKeyVersion> wanted = new ArrayList<>(atSource);
+                    wanted.removeAll(Set.copyOf(purged(key, atSource, atTarget)));
+                    run(key, wanted, atTarget);
                     // Older versions may differ, because the lifecycle rules of both sides expire
                     // them.
                     if (!ledger.progress().findings().isEmpty()
-                            && !currentEtag(ListingPage.oldestFirst(atSource).reversed())
+                            && !currentEtag(ListingPage.oldestFirst(wanted).reversed())
                                     .equals(currentEtag(target.versionsOf(key)))
                             && !ledger.skips(key)) {
                         throw new ProtocolException(

@@ -44,6 +44,12 @@ public record LocalBucket(Metadata metadata, KeyRing keys, @Nullable BucketRow r
         return row != null && metadata.isClaimed(row.bucket(), key);
     }
 
+    /** Returns the time of a key's latest purge in Unix ms, or {@link Long#MIN_VALUE} for none. */
+    long purgedMs(String key) {
+        long purgedMs = row == null ? 0 : metadata.purgedMs(row.bucket(), key);
+        return purgedMs == 0 ? Long.MIN_VALUE : purgedMs;
+    }
+
     /** Returns whether new objects can be encrypted with a named key. */
     boolean hasKey(String name) {
         try {

@@ -216,6 +216,9 @@ public sealed interface MetadataQuery {
     /** Requests when a key was last written, changed or deleted. */
     record FindLastChange(int partition, BucketId bucket, String key) implements ObjectTableQuery {}
 
+    /** Requests when a version of a key was last purged. */
+    record FindLastPurge(int partition, BucketId bucket, String key) implements ObjectTableQuery {}
+
     /**
      * Requests one page of the partition's objects as of a point in time.
      *

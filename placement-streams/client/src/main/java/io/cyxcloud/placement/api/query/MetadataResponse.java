@@ -258,6 +258,13 @@ public sealed interface MetadataResponse {
     record LastChangeResponse(long historyMs) implements MetadataResponse {}
 
     /**
+     * The time of a key's last purge.
+     *
+     * @param logMs log time in Unix ms; 0 if the key was never purged
+     */
+    record LastPurgeResponse(long logMs) implements MetadataResponse {}
+
+    /**
      * The pending purges of an object partition.
      *
      * @param oldest the oldest pending purges, in order

@@ -21,6 +21,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindIdentityOutcome;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindKeyUses;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindLastChange;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindLastPurge;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectCounts;
@@ -163,6 +164,7 @@ final class InstanceClient implements AutoCloseable {
                     FindAlerts _,
                     FindHistory _,
                     FindLastChange _,
+                    FindLastPurge _,
                     FindStoredSize _,
                     FindObjectOutcome _,
                     FindBucket _,
