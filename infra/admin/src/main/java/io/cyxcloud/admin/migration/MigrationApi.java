@@ -60,7 +60,21 @@ public final class MigrationApi {
     /** The complete counts, and the first notes and problems. */
     public record Summary(MigrationTotals totals, List<MigrationFinding> findings) {}
 
-    public record DetachRequest(String bucket) {}
+    /**
+     * With {@code quick}, the bytes of objects are not compared. The bucket is detached if the
+     * comparison finds no problems, or exactly {@code acceptedProblems}.
+     */
+    public record DetachRequest(
+            String bucket, boolean quick, long acceptedProblems, boolean printFindings) {
+        public DetachRequest {
+            if (acceptedProblems < 0) {
+                throw new IllegalArgumentException("acceptedProblems: must not be negative");
+            }
+        }
+    }
+
+    /** Whether the bucket was detached, and the comparison that decided it. */
+    public record Detachment(boolean detached, Summary comparison) {}
 
     public static final Endpoint<SourceRequest, SourceBuckets> SOURCE_BUCKETS =
             Endpoint.post(
@@ -94,7 +108,7 @@ public final class MigrationApi {
                     "admin:UpdateMigration",
                     DetachRequest.class,
                     JobApi.Job.class,
-                    "Stop reading through to the source. The migration must have finished without problems.");
+                    "Start to compare a bucket with its source again, and stop reading through unless that finds problems. The result says whether it was detached, and has the first findings.");
 
     private MigrationApi() {}
 }

@@ -67,7 +67,7 @@ public final class MigrationRoutes {
                         (_, request) -> sourceBuckets(request.source())),
                 Route.of(MigrationApi.START, routes::start),
                 Route.of(MigrationApi.CHECK, routes::check),
-                Route.of(MigrationApi.DETACH, (_, request) -> routes.detach(request.bucket())));
+                Route.of(MigrationApi.DETACH, routes::detach));
     }
 
     private RawS3Client openTarget() {
@@ -237,21 +237,64 @@ public final class MigrationRoutes {
         }
     }
 
-    private JobApi.Job detach(String bucket) throws IOException, InterruptedException {
-        return JobRoutes.view(
-                cluster.metadata(),
-                new JobStore(cluster.metadata())
-                        .update(JobKind.MIGRATION.id(bucket), MigrationRoutes::detached)
+    private JobApi.Job detach(Caller caller, MigrationApi.DetachRequest request)
+            throws IOException, InterruptedException {
+        String bucket = request.bucket();
+        Metadata metadata = cluster.metadata();
+        JobRow job =
+                metadata.job(JobKind.MIGRATION.id(bucket))
                         .orElseThrow(() ->
-                                AdminException.notFound("there is no migration of " + bucket)));
+                                AdminException.notFound("there is no migration of " + bucket));
+        if (!new Migration(job).readsThrough()) {
+            throw AdminException.conflict(bucket + " does not read through to a source");
+        }
+        if (!job.state().hasEnded()) {
+            throw AdminException.conflict(
+                    "%s is not completely copied: wait. 'cyxcloud job cancel %s' gives up the remaining keys"
+                            .formatted(bucket, job.id()));
+        }
+        var check =
+                new MigrationApi.CheckRequest(
+                        cluster.jobSecrets().decrypt(job, RemoteStore.class),
+                        bucket,
+                        request.quick() ? RunMode.VERIFY_METADATA : RunMode.VERIFY_CONTENT,
+                        false,
+                        job.rate(),
+                        request.printFindings());
+        return Jobs.of(cluster)
+                .start(
+                        caller,
+                        MigrationApi.DETACH,
+                        "Compare %s with %s, and detach it".formatted(bucket, check.source()),
+                        progress ->
+                                detachAfter(
+                                        compare(metadata, check, progress),
+                                        job,
+                                        request.acceptedProblems()));
     }
 
-    private static JobRow detached(JobRow job) {
+    /** The source may have changed since any earlier run, so only a new comparison counts. */
+    private Jobs.Outcome detachAfter(
+            MigrationApi.Summary comparison, JobRow compared, long acceptedProblems)
+            throws IOException, InterruptedException {
+        long problems = comparison.totals().problems();
+        boolean detaches = problems == 0 || problems == acceptedProblems;
+        if (detaches) {
+            var _ =
+                    new JobStore(cluster.metadata())
+                            .update(compared.id(), job -> detached(job, compared))
+                            .orElseThrow(() -> AdminException.conflict("the bucket was deleted"));
+        }
+        return new Jobs.Outcome(
+                "%s, with %d problems".formatted(detaches ? "detached" : "not detached", problems),
+                new MigrationApi.Detachment(detaches, comparison));
+    }
+
+    private static JobRow detached(JobRow job, JobRow compared) {
         Migration migration = new Migration(job);
-        if (!migration.hasCopiedAll()) {
+        if (!job.spec().equals(compared.spec()) || !migration.readsThrough()) {
             throw AdminException.conflict(
-                    "%s is not completely copied: wait, or correct the problems and start again. 'cyxcloud job cancel %s' gives up the remaining keys"
-                            .formatted(job.spec().bucketName(), job.id()));
+                    job.id() + " was started again, cancelled or detached during the comparison");
         }
         return migration.detached(JobState.FINISHED);
     }
@@ -271,10 +314,13 @@ public final class MigrationRoutes {
                         caller,
                         MigrationApi.CHECK,
                         description,
-                        progress -> compare(metadata, request, progress));
+                        progress -> {
+                            MigrationApi.Summary summary = compare(metadata, request, progress);
+                            return new Jobs.Outcome(summary.totals().problems() + " problems", summary);
+                        });
     }
 
-    private Jobs.Outcome compare(
+    private MigrationApi.Summary compare(
             Metadata metadata, MigrationApi.CheckRequest request, Jobs.Progress progress)
             throws IOException, InterruptedException {
         RunLedger ledger =
@@ -307,8 +353,6 @@ public final class MigrationRoutes {
                     "the comparison of %s is incomplete: %s"
                             .formatted(request.bucket(), e.getMessage()));
         }
-        MigrationApi.Summary summary =
-                new MigrationApi.Summary(ledger.progress().totals(), ledger.progress().findings());
-        return new Jobs.Outcome(summary.totals().problems() + " problems", summary);
+        return new MigrationApi.Summary(ledger.progress().totals(), ledger.progress().findings());
     }
 }

@@ -160,23 +160,51 @@ public final class MigrateCommand {
 
     @Command(
             name = "detach",
-            description = "Stop reading through to the source, once everything is copied.")
+            description = "Compare buckets with their source again, and stop reading through to it.",
+            footer = {
+                "A bucket with problems stays attached. Each problem is listed: it names what the bucket would lack, or show differently, without its source.",
+                EXIT_CODES
+            })
     int detach(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "BUCKET", arity = "1..*", description = "Bucket names.")
-                    List<String> buckets)
+                    List<String> buckets,
+            @Option(names = "--quick", description = RunOptions.QUICK) boolean quick,
+            @Option(
+                            names = "--accept-problems",
+                            paramLabel = "COUNT",
+                            description =
+                                    "Detach one bucket although it has exactly this many problems, and give up what they name.")
+                    long accepted)
             throws IOException, InterruptedException {
+        if (accepted < 0 || (accepted > 0 && buckets.size() > 1)) {
+            throw new OperatorException("--accept-problems takes a positive count, and one bucket");
+        }
         try (AdminClient client = admin.openConsole();
                 MigrationReport report = report(null)) {
             for (String bucket : buckets) {
-                report.print(
-                        AdminJobs.describe(
-                                client.call(
-                                        MigrationApi.DETACH,
-                                        new MigrationApi.DetachRequest(bucket))));
+                MigrationApi.Detachment result =
+                        AdminJobs.run(
+                                client,
+                                MigrationApi.DETACH,
+                                new MigrationApi.DetachRequest(bucket, quick, accepted, true),
+                                MigrationApi.Detachment.class,
+                                output -> report.addComparison(bucket, output));
+                report.print(bucket + ": " + describe(result));
             }
-            return 0;
+            return report.exitCode();
         }
+    }
+
+    private static String describe(MigrationApi.Detachment result) {
+        long problems = result.comparison().totals().problems();
+        if (!result.detached()) {
+            return "not detached, because of the %d problems above. Correct them and run 'cyxcloud migrate start' again, or give up what they name with --accept-problems %d"
+                    .formatted(problems, problems);
+        }
+        return problems == 0
+                ? "detached"
+                : "detached; what the %d problems above name is given up".formatted(problems);
     }
 
     private MigrationReport report(@Nullable Path file) {

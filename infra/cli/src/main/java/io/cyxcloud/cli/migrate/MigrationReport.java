@@ -1,6 +1,8 @@
 package io.cyxcloud.cli.migrate;
 
 import io.cyxcloud.admin.api.Documents;
+import io.cyxcloud.admin.job.JobApi;
+import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.jobs.migration.core.MigrationFinding;
 import io.cyxcloud.jobs.migration.core.MigrationProgress;
@@ -56,6 +58,12 @@ final class MigrationReport implements AutoCloseable {
         hasProblems |= finding.level() == MigrationFinding.Level.PROBLEM;
         print(line(finding));
         write(finding);
+    }
+
+    /** Adds the new findings of a running comparison. */
+    void addComparison(String bucket, JobApi.Output output) {
+        output.lines().forEach(line -> add(AdminJobs.parse(line, MigrationFinding.class)));
+        progress("%s: %,d keys compared".formatted(bucket, output.job().done()));
     }
 
     void finish(String bucket, RunMode mode, MigrationTotals totals) {

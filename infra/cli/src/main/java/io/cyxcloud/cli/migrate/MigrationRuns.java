@@ -105,16 +105,7 @@ final class MigrationRuns {
                             MigrationApi.CHECK,
                             request,
                             MigrationApi.Summary.class,
-                            output -> {
-                                output.lines()
-                                        .forEach(line ->
-                                                report.add(
-                                                        AdminJobs.parse(
-                                                                line, MigrationFinding.class)));
-                                report.progress(
-                                        "%s: %,d keys compared"
-                                                .formatted(bucket, output.job().done()));
-                            });
+                            output -> report.addComparison(bucket, output));
             report.finish(bucket, mode, summary.totals());
         });
     }

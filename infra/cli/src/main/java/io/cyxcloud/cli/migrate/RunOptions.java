@@ -15,6 +15,7 @@ import picocli.CommandLine.Parameters;
 /** The options that a migration and its verification share. */
 final class RunOptions {
     static final String RATE = "Bytes to read per second, such as 50MiB. 0 is no limit.";
+    static final String QUICK = "Verify everything but the bytes of objects.";
 
     @Mixin SourceOptions source = new SourceOptions();
 
@@ -24,7 +25,7 @@ final class RunOptions {
     @Option(names = "--rate", paramLabel = "RATE", description = RATE)
     String rate = "0";
 
-    @Option(names = "--quick", description = "Verify everything but the bytes of objects.")
+    @Option(names = "--quick", description = QUICK)
     boolean quick;
 
     @Option(

@@ -33,6 +33,21 @@ const findingsOf = (bucket, {totals, findings}) => [
     el('p', {}, 'These are the first. "cyxcloud migrate verify" lists all differences.'),
 ];
 
+async function detach(bucket) {
+  const progress = el('div');
+  const text = 'Every byte is compared again. If nothing differs, the source is no longer read.';
+  const result = await confirm({
+    title: `Detach ${bucket}?`,
+    text: el('div', {}, el('p', {}, text), progress),
+    action: 'Detach',
+    submit: async () => (await follow(await post('migrations/detach', {bucket}), progress)).result,
+  });
+  if (!result) return;
+  if (!result.detached)
+    await dialog({title: `${bucket} is not detached`, wide: true, content: findingsOf(bucket, result.comparison)});
+  refresh();
+}
+
 /** What the Jobs page shows for a migration. */
 export const MIGRATION = {
   controls: ({state, result}, bucket, control) => [
@@ -40,14 +55,7 @@ export const MIGRATION = {
     can('detachMigration') &&
       result.readThrough &&
       state === 'FINISHED' &&
-      control('Detach', () =>
-        confirm({
-          title: `Detach ${bucket}?`,
-          text: 'The source is no longer read. Verify the bucket first.',
-          action: 'Detach',
-          submit: () => post('migrations/detach', {bucket}).then(refresh),
-        }),
-      ),
+      control('Detach', () => detach(bucket)),
   ],
 };
 
