@@ -143,6 +143,7 @@ class FromMinio(Migration):
         self.put_parts("plain", "parts", [5 * MIB, 1])
         self.mc("cp", "--attr", "greeting=grüße", __file__, "old/plain/metadata")
         self.mc("anonymous", "set", "download", "old/plain/directory")
+        self.mc("quota", "set", "old/plain", "--size", "1GiB")
         self.fill_versions("versioned")
         self.mc("ilm", "rule", "add", "--expire-days", "300", "--noncurrent-expire-days", "20", "old/versioned")
         self.versioning("versioned", "Suspended")
@@ -156,6 +157,7 @@ class FromMinio(Migration):
         eventually(lambda: self.target.admin("jobs"))
         output = self.cli("start", "--dry-run")
         require_all(output, "versioned: 4 keys, 13 versions to copy", "copy the lifecycle setting", "does not list a/b")
+        require_all(output, "plain: copy the quota setting")
         require_equal(self.new.list_buckets()["Buckets"], [])
 
     def copy(self):
@@ -179,6 +181,14 @@ class FromMinio(Migration):
 
         return eventually(read)
 
+    def detach(self, bucket, **options):
+        """Returns whether the bucket was detached."""
+        job = self.target.admin("migrations/detach", bucket=bucket, quick=True, **options)
+        while job["state"] == "RUNNING":
+            job = self.target.admin(f"jobs/show?id={job['id']}")  # It waits for up to a second.
+        require(job["state"] == "FINISHED", f"{job}")
+        return job["result"]["detached"]
+
     def keys(self, bucket, **options):
         pages = self.new.get_paginator("list_objects_v2").paginate(Bucket=bucket, **options)
         entries = [one for page in pages for one in page.get("Contents", []) + page.get("CommonPrefixes", [])]
@@ -190,6 +200,7 @@ class FromMinio(Migration):
         self.put_all("live", {f"0/{i}": 2 * MIB for i in range(16)})
         self.put_all("live", {"gone/1": 1, "gone/2": 1, "kept/1": 1, "kept/2": 0, "replaced": 1})
         self.put("live", "read", 300_000, Metadata={"colour": "blue"})
+        self.put_all("live", {"refused": 1, "tagged": 1})
         self.mc("anonymous", "set", "download", "old/live")
         self.cli("start", "live", "--read-through", "--no-wait", "--rate", "256KiB")
         self.target.admin("jobs/update", id="migration/live", paused=True)
@@ -200,7 +211,12 @@ class FromMinio(Migration):
         self.new.copy_object(Bucket="live", Key="replaced", CopySource="live/kept/2")
         run("curl", "--fail", f"{self.target.endpoint}/live/kept/2")
         self.new.delete_bucket_policy(Bucket="live")
-        expected = ["0/", "kept/", "read", "replaced"]
+        with raises(self.new.exceptions.ClientError):
+            self.new.put_object(Bucket="live", Key="refused", IfNoneMatch="*")
+        self.new.put_object_tagging(Bucket="live", Key="tagged", Tagging={"TagSet": [{"Key": "a", "Value": "b"}]})
+        self.new.put_object(Bucket="live", Key="kept//new")  # MinIO rejects this name.
+        require_equal(self.keys("live", Prefix="kept//"), ["kept//new"])
+        expected = ["0/", "kept/", "read", "refused", "replaced", "tagged"]
         require_equal(self.keys("live", Delimiter="/", MaxKeys=1), expected)
         with raises(self.new.exceptions.ClientError):
             self.new.list_object_versions(Bucket="live")
@@ -213,8 +229,20 @@ class FromMinio(Migration):
             self.new.get_bucket_policy(Bucket="live")
         self.cli("verify", "live", "--no-wait")
         totals = self.await_status(lambda status: status["state"] == "FINISHED", "live")["result"]["progress"]["totals"]
-        require_equal((totals["versions"], totals["problems"]), (18, 0))
-        self.cli("detach", "live")
+        require_equal((totals["versions"], totals["problems"]), (19, 0))
+        etag = self.put("live", "refused", 2)["ETag"]
+        require_equal(self.new.head_object(Bucket="live", Key="refused")["ETag"], etag)
+        self.put("live", "tagged", 2)
+        output = self.cli("detach", "live", "--quick", status=EXIT_PROBLEMS)
+        require_all(output, "problem live/refused:", "live/tagged: it has changed on both sides", "not detached")
+        self.cli("start", "live", "--no-wait")
+        totals = self.await_status(lambda status: status["state"] == "FINISHED", "live")["result"]["progress"]["totals"]
+        require_equal((totals["versions"], totals["problems"]), (1, 1))
+        require_equal(self.detach("live", acceptedProblems=2), False)
+        require_equal(self.detach("live", acceptedProblems=1), True)
+        self.old.delete_object(Bucket="live", Key="tagged")
+        self.new.delete_object(Bucket="live", Key="tagged")
+        expected.remove("tagged")
         require_all(self.cli("start", "live", "--quick"), "0 versions copied", "clients have changed")
         require_equal(self.keys("live", Delimiter="/"), expected)
         require_equal(self.new.head_object(Bucket="live", Key="replaced")["ContentLength"], 0)
@@ -301,7 +329,7 @@ class FromMinio(Migration):
             self.source.start()
             totals = self.await_status(lambda status: status["state"] == "FINISHED")["result"]["progress"]["totals"]
             require_equal((totals["keys"], totals["problems"]), (1052, 0))
-            self.target.admin("migrations/detach", bucket="many")
+            require(self.detach("many"), "the bucket was not detached")
         require_equal([key for key in self.keys("many") if key[1:2] == "/"], sorted(model))
         original, copied = self.source.etags("many"), self.target.etags("many")
         require_equal([one for one in copied if one[0] not in changed or one in original], original)
@@ -320,13 +348,15 @@ class FromMinio(Migration):
         self.new.put_object(Bucket="plain", Key="directory/file", Body=b"newer")
         self.new.delete_object(Bucket="locked", Key="held")  # as a lifecycle rule would
         self.old.delete_bucket_policy(Bucket="plain")
+        self.mc("ilm", "rule", "add", "--expire-days", "400", "--expire-all-object-versions", "old/plain")
         output = self.cli("verify", "plain", "locked", status=EXIT_PROBLEMS)
-        require_all(output, "the policy setting exists only here")
+        require_all(output, "the policy setting exists only here", "ExpiredObjectAllVersions is not copied")
         self.new.delete_bucket_policy(Bucket="plain")
         require_all(output, *(f"problem {key}:" for key in ("plain/empty", "plain/metadata", "plain/parts", "locked/held")))
         output = self.cli("start", "plain", "locked", "versioned", "--delete", "--yes", status=EXIT_PROBLEMS)
         require_all(output, "5 keys, 1 versions copied", "3 keys, 1 versions copied", "4 keys, 0 versions copied")
-        require_equal(problems(output), {"plain/directory/file:"})
+        require_equal(problems(output), {"plain/directory/file:", "plain:"})
+        require_all(str(self.new.get_bucket_lifecycle_configuration(Bucket="plain")), "'Days': 400")
         require_equal(self.new.get_object(Bucket="plain", Key="directory/file")["Body"].read(), b"newer")
         require_equal(sorted(key for key, _ in self.target.etags("plain")), sorted(PLAIN_KEYS))
         self.require_same("plain", ["empty", "parts"])

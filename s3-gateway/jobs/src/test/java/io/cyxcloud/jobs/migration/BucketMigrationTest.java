@@ -1,0 +1,315 @@
+package io.cyxcloud.jobs.migration;
+
+import static io.cyxcloud.jobs.migration.FakeMinio.BUCKET;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.events.job.JobRow;
+import io.cyxcloud.events.job.JobSpec;
+import io.cyxcloud.events.job.JobState;
+import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.ingest.InlineBodies;
+import io.cyxcloud.ingest.api.StreamReader;
+import io.cyxcloud.ingest.api.StreamWriter;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.jobs.engine.JobSecrets;
+import io.cyxcloud.jobs.engine.JobStore;
+import io.cyxcloud.jobs.migration.core.MigrationFinding;
+import io.cyxcloud.jobs.migration.core.MigrationProgress;
+import io.cyxcloud.jobs.migration.core.RunMode;
+import io.cyxcloud.jobs.s3client.http.RawS3Client;
+import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
+import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.client.QuotaDocument;
+import io.cyxcloud.s3.S3Gateway;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.Credentials;
+import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.http.Probes;
+import io.cyxcloud.s3.protocol.core.Owner;
+import io.cyxcloud.s3.request.ImportHeaders;
+import io.cyxcloud.s3.request.ReadThrough;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Migrates into a gateway over in-memory metadata. All objects are small enough to be inline. */
+class BucketMigrationTest {
+    private static final String JOB = JobKind.MIGRATION.id(BUCKET);
+    private static final Credential ROOT = Credential.root("key", "secret", "root", "root");
+    private static final String ENCRYPTION =
+            """
+            <ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault>
+            <SSEAlgorithm>aws:kms</SSEAlgorithm><KMSMasterKeyID>arn:aws:kms:%s</KMSMasterKeyID>
+            </ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>""";
+
+    private final Metadata metadata = new InMemoryPlacement().metadata();
+    private final JobStore jobs = new JobStore(metadata);
+    private final List<MigrationFinding> findings = new CopyOnWriteArrayList<>();
+    private KeyRing keys;
+    private BucketId bucket;
+    @AutoClose private FakeMinio minio;
+    @AutoClose private ReadThroughSources sources;
+    @AutoClose private S3Gateway gateway;
+    @AutoClose private RawS3Client client;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        FileKeyProvider master = FileKeyProvider.open(directory.resolve("kek"));
+        keys =
+                stub(
+                        KeyRing.class,
+                        (_, method, arguments) ->
+                                method.getName().equals("named")
+                                        ? arguments[0].equals("known")
+                                                ? master
+                                                : master.named((String) arguments[0], "")
+                                        : method.invoke(master, arguments));
+        minio = new FakeMinio();
+        sources = new ReadThroughSources(metadata, new JobSecrets(keys), this::connect);
+        InvocationHandler unused =
+                (self, method, _) -> method.getReturnType().isInstance(self) ? self : null;
+        gateway =
+                S3Gateway.start(
+                        GatewayConfig.of("127.0.0.1", 0, ROOT),
+                        new Credentials() {
+                            @Override
+                            public Optional<Credential> find(String accessKey) {
+                                return Optional.of(ROOT);
+                            }
+
+                            @Override
+                            public Owner owner(String ownerId) {
+                                return new Owner(ownerId, ownerId);
+                            }
+                        },
+                        metadata,
+                        stub(StreamWriter.class, unused),
+                        stub(StreamReader.class, unused),
+                        new InlineBodies(keys),
+                        null,
+                        _ -> {},
+                        null,
+                        Probes.NONE,
+                        (_, row) -> attached(row));
+        client = connect();
+        client.call(S3Request.of("PUT", BUCKET, ""));
+        bucket = metadata.bucket(BUCKET).orElseThrow().bucket();
+    }
+
+    @Test
+    void aKeyFollowsTheSourceAfterARefusedWrite() throws IOException {
+        minio.put("k", "old");
+        attach();
+        assertThat(status(request("PUT", "k").withHeaders(Map.of("if-none-match", "*")))).isEqualTo(412);
+        minio.put("k", "new");
+
+        assertThat(read("k")).isEqualTo("new");
+        assertThat(problems(RunMode.COPY)).isEmpty();
+        assertThat(problems(RunMode.VERIFY_CONTENT)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(RunMode.class)
+    void everyRunReportsTheKeysThatChangedOnBothSides(RunMode mode) throws IOException {
+        List.of("tagged", "replaced", "deleted", "retagged", "only-here", "same", "both-deleted")
+                .forEach(key -> minio.put(key, "old"));
+        minio.tag("only-here", "kept");
+        attach();
+        client.call(request("DELETE", "tagged").with("tagging", ""));
+        client.call(request("DELETE", "both-deleted"));
+        for (String key : List.of("replaced", "deleted", "retagged", "only-here", "same", "new")) {
+            write(key, "here");
+        }
+        assertThat(problems(mode)).isEmpty();
+
+        List.of("tagged", "replaced", "new").forEach(key -> minio.put(key, "there"));
+        List.of("deleted", "both-deleted").forEach(minio::delete);
+        minio.tag("retagged", "there");
+        minio.put("same", "here");
+
+        assertThat(problems(mode))
+                .containsOnlyKeys("tagged", "replaced", "new", "deleted", "retagged")
+                .allSatisfy((_, text) -> assertThat(text).contains("both sides"));
+        assertThat(read("replaced")).isEqualTo("here");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FINISHED,true", "CANCELLED,false"})
+    void claimsOutliveADetachmentButNotACancellation(JobState last, boolean remains)
+            throws IOException {
+        minio.put("k", "old");
+        attach();
+        client.call(request("DELETE", "k"));
+        jobs.update(JOB, job -> new Migration(job).detached(last));
+        Migration.releaseCancelledClaims(metadata, BUCKET);
+
+        assertThat(metadata.isClaimed(bucket, "k")).isEqualTo(remains);
+        assertThat(problems(RunMode.COPY)).isEmpty();
+        assertThat(status(request("GET", "k"))).isEqualTo(remains ? 404 : 200);
+    }
+
+    @Test
+    void aNameThatTheSourceRejectsIsAbsentThere() throws IOException {
+        attach();
+        assertThat(status(request("GET", "a//b"))).isEqualTo(404);
+        write("a//b", "here");
+
+        assertThat(read("a//b")).isEqualTo("here");
+        assertThat(client.read(request("GET", "").with("prefix", "a//"))).asString(UTF_8).contains("<Key>a//b<");
+        assertThat(problems(RunMode.VERIFY_CONTENT)).isEmpty();
+    }
+
+    @Test
+    void onlyAFailureThatMayPassIsUnavailable() throws IOException {
+        attach();
+        assertThat(status(request("GET", "sse-c"))).isEqualTo(409);
+        assertThat(status(request("DELETE", "sse-c"))).isEqualTo(409);
+        minio.failWith(403);
+        for (S3Request one : List.of(request("GET", "k"), request("PUT", "k"), request("GET", ""))) {
+            assertThat(status(one)).isEqualTo(409);
+        }
+        minio.failWith(404);
+        assertThat(status(request("GET", "k"))).isEqualTo(409);
+        minio.failWith(500);
+        assertThat(status(request("GET", "k"))).isEqualTo(503);
+    }
+
+    @Test
+    void nothingBringsAPurgedVersionBack() throws IOException {
+        minio.put("k", "erased");
+        assertThat(problems(RunMode.COPY)).isEmpty();
+        var id = new CommandId(UUID.randomUUID());
+        metadata.execute(new PurgeObject(id, bucket, "k", null, "me", false, RequestOrigin.UNKNOWN));
+
+        assertThat(problems(RunMode.COPY).get("k")).contains("purged");
+        assertThat(problems(RunMode.VERIFY_METADATA).get("k")).contains("purged");
+        var old = Map.of(ImportHeaders.TIME, "2020-01-01T00:00:00Z", ImportHeaders.AFTER, "none");
+        assertThat(status(request("PUT", "k").withHeaders(old))).isEqualTo(412);
+        assertThat(status(request("GET", "k"))).isEqualTo(404);
+        attach();
+        assertThat(status(request("GET", "k"))).isEqualTo(404);
+        write("k", "new");
+    }
+
+    @Test
+    void copiesTheQuotaOrSaysThatItCannotBeRead() throws IOException {
+        assertThat(problems(RunMode.COPY)).isEmpty();
+        assertThat(findings).anyMatch(one -> one.text().contains("admin:GetBucketQuota"));
+
+        minio.set("quota", "{\"quota\":2097152,\"size\":0,\"quotatype\":\"hard\"}");
+        assertThat(problems(RunMode.VERIFY_METADATA).get("")).contains("quota setting is missing");
+        assertThat(problems(RunMode.COPY)).isEmpty();
+        assertThat(QuotaDocument.read(metadata, BUCKET).sizeBytesMax()).isEqualTo(2 << 20);
+        minio.set("quota", "{\"quota\":0,\"size\":1}");
+        assertThat(problems(RunMode.COPY).get("")).contains("a different one");
+    }
+
+    @Test
+    void copiesTheDefaultEncryptionBeforeTheObjectsIfItsKeyExists() throws IOException {
+        minio.set("encryption", ENCRYPTION.formatted("unknown"));
+        assertThat(problems(RunMode.COPY).get("")).contains("create the encryption key unknown");
+
+        minio.set("encryption", ENCRYPTION.formatted("known"));
+        minio.put("k", "secret");
+        assertThat(problems(RunMode.COPY)).isEmpty();
+        assertThat(problems(RunMode.VERIFY_CONTENT)).isEmpty();
+        assertThat(client.call(request("HEAD", "k")).first("x-amz-server-side-encryption-aws-kms-key-id"))
+                .isEqualTo("known");
+    }
+
+    @Test
+    void copiesTheLifecycleWithoutMiniosOwnElement() throws IOException {
+        minio.set(
+                "lifecycle",
+                """
+                <LifecycleConfiguration><Rule><ID>r</ID><Status>Enabled</Status>
+                <Filter><Prefix></Prefix></Filter><Expiration><Days>3</Days>
+                <ExpiredObjectAllVersions>true</ExpiredObjectAllVersions></Expiration></Rule>
+                </LifecycleConfiguration>""");
+        for (RunMode mode : List.of(RunMode.COPY, RunMode.VERIFY_METADATA)) {
+            assertThat(problems(mode).get("")).contains("ExpiredObjectAllVersions");
+        }
+        assertThat(client.read(request("GET", "").with("lifecycle", ""))).asString(UTF_8).contains("<Days>3<");
+    }
+
+    /** Runs over the bucket, and returns the only problem of each key. */
+    private Map<String, String> problems(RunMode mode) throws IOException {
+        findings.clear();
+        var ledger = new RunLedger(BUCKET, MigrationProgress.START, findings::add, _ -> {});
+        ledger.target(LocalBucket.of(metadata, keys, BUCKET));
+        String access = ledger.readsThrough() ? ReadThrough.BACKFILL : ReadThrough.LOCAL;
+        try (RawS3Client from = minio.store().open();
+                RawS3Client to = connect().sending(ReadThrough.HEADER, access)) {
+            new BucketMigration(from, BUCKET, to, BUCKET, mode, mode == RunMode.COPY, ledger).run();
+        }
+        return findings.stream()
+                .filter(one -> one.level() == MigrationFinding.Level.PROBLEM)
+                .collect(Collectors.toMap(MigrationFinding::key, MigrationFinding::text));
+    }
+
+    private void attach() {
+        String plan = Json.text(new Migration.Plan(minio.store().endpoint(), RunMode.COPY, true));
+        var spec = new JobSpec(JOB, JobKind.MIGRATION, BUCKET, bucket, "", "", "", 0, plan, true);
+        jobs.start(new JobSecrets(keys).encrypt(JobRow.of(spec), minio.store()));
+    }
+
+    /** Bypasses the cache of buckets without a source. */
+    private Optional<ReadThrough.Source> attached(BucketRow row) {
+        return Migration.attached(metadata, BUCKET)
+                .map(migration -> new AttachedSource(sources, metadata, row, migration));
+    }
+
+    private RawS3Client connect() {
+        return new RemoteStore("http://127.0.0.1:" + gateway.port(), "us-east-1", "key", "secret", null, null)
+                .open();
+    }
+
+    private static S3Request request(String method, String key) {
+        return S3Request.of(method, BUCKET, key);
+    }
+
+    private int status(S3Request request) throws IOException {
+        try {
+            client.call(request);
+            return 200;
+        } catch (RejectedRequestException e) {
+            return e.status();
+        }
+    }
+
+    private String read(String key) throws IOException {
+        return new String(client.read(request("GET", key)), UTF_8);
+    }
+
+    private void write(String key, String content) throws IOException {
+        client.call(request("PUT", key), content.getBytes(UTF_8));
+    }
+
+    private static <T> T stub(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+}
