@@ -15,7 +15,6 @@ import io.cyxcloud.s3.request.ImportHeaders;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ProtocolException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -118,7 +117,8 @@ record KeyMigration(
                                 key,
                                 version.label()
                                         + " is not copied, because this cluster has a newer one; delete the newer ones here to copy it"));
-        if (plan.blocked().isEmpty()) {
+        // What is here may be newer than a version that is not copied.
+        if (plan.blocked().isEmpty() && purged.isEmpty()) {
             for (ListedKeyVersion version : plan.extra()) {
                 removeExtra(version);
             }
@@ -142,7 +142,7 @@ record KeyMigration(
 
     /**
      * Copies one key, even if the source's listings hide it. Throws unless both sides then have the
-     * same current state.
+     * same current state, or a purge withholds the source's.
      */
     void pull(String key) throws IOException {
         var _ =
@@ -158,14 +158,15 @@ record KeyMigration(
                                     ? listed
                                     : List.of(RemoteBucket.described(key, null, hidden));
                     List<ListedKeyVersion> atTarget = target.versionsOf(key);
-                    List<ListedKeyVersion> wanted = new ArrayList<>(atSource);
-                    wanted.removeAll(Set.copyOf(purged(key, atSource, atTarget)));
-                    run(key, wanted, atTarget);
+                    run(key, atSource, atTarget);
+                    List<ListedKeyVersion> newestFirst =
+                            ListingPage.oldestFirst(atSource).reversed();
                     // Older versions may differ, because the lifecycle rules of both sides expire
                     // them.
                     if (!ledger.progress().findings().isEmpty()
-                            && !currentEtag(ListingPage.oldestFirst(wanted).reversed())
-                                    .equals(currentEtag(target.versionsOf(key)))
+                            && !currentEtag(newestFirst).equals(currentEtag(target.versionsOf(key)))
+                            && purged(key, newestFirst.stream().limit(1).toList(), atTarget)
+                                    .isEmpty()
                             && !ledger.skips(key)) {
                         throw new ProtocolException(
                                 key + ": " + ledger.progress().findings().getLast().text());

@@ -202,8 +202,7 @@ class BucketMigrationTest {
     void nothingBringsAPurgedVersionBack() throws IOException {
         minio.put("k", "erased");
         assertThat(problems(RunMode.COPY)).isEmpty();
-        var id = new CommandId(UUID.randomUUID());
-        metadata.execute(new PurgeObject(id, bucket, "k", null, "me", false, RequestOrigin.UNKNOWN));
+        purge("k");
 
         assertThat(problems(RunMode.COPY).get("k")).contains("purged");
         assertThat(problems(RunMode.VERIFY_METADATA).get("k")).contains("purged");
@@ -213,6 +212,20 @@ class BucketMigrationTest {
         attach();
         assertThat(status(request("GET", "k"))).isEqualTo(404);
         write("k", "new");
+    }
+
+    @Test
+    void aWithheldVersionDoesNotDeleteWhatWasWrittenAfterThePurge() throws IOException {
+        minio.put("k", "erased");
+        assertThat(problems(RunMode.COPY)).isEmpty();
+        purge("k");
+        write("k", "new");
+
+        assertThat(problems(RunMode.COPY).get("k")).contains("purged");
+        assertThat(read("k")).isEqualTo("new");
+        attach();
+        client.call(request("DELETE", "k").with("tagging", ""));
+        assertThat(read("k")).isEqualTo("new");
     }
 
     @Test
@@ -269,6 +282,11 @@ class BucketMigrationTest {
         return findings.stream()
                 .filter(one -> one.level() == MigrationFinding.Level.PROBLEM)
                 .collect(Collectors.toMap(MigrationFinding::key, MigrationFinding::text));
+    }
+
+    private void purge(String key) {
+        var id = new CommandId(UUID.randomUUID());
+        metadata.execute(new PurgeObject(id, bucket, key, null, "me", false, RequestOrigin.UNKNOWN));
     }
 
     private void attach() {
