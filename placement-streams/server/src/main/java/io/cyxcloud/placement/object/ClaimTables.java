@@ -1,10 +1,12 @@
 package io.cyxcloud.placement.object;
 
+import io.cyxcloud.events.object.ClaimBaseline;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AnnounceWrite;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ReleaseClaims;
 import io.cyxcloud.events.object.ObjectEvent.KeyClaimed;
+import io.cyxcloud.events.object.ObjectEvent.ObjectPurged;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.api.query.ObjectReply;
@@ -47,6 +49,14 @@ record ClaimTables(Rows rows) {
         rows.putBytes(
                 ObjectKeys.ofKey('c', event.bucket(), event.key()),
                 event.baseline().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Keeps a claim without its baseline, which could confirm a guess of the purged content. */
+    void forgetBaseline(ObjectPurged event) {
+        Bytes claim = ObjectKeys.ofKey('c', event.bucket(), event.key());
+        if (rows.findBytes(claim) != null) {
+            rows.putBytes(claim, ClaimBaseline.ABSENT.getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     /** Records an announcement, ends one with its write, or releases claims. */

@@ -213,6 +213,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         for (ObjectEvent event : decided.events()) {
             if (event instanceof ObjectPurged purged && !purged.bucket().equals(SystemBucket.ID)) {
                 purges.add(purged, at);
+                tables.claims().forgetBaseline(purged);
             }
         }
         if (decided.command() instanceof AdvancePurge purge) {

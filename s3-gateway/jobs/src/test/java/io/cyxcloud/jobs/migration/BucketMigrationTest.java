@@ -229,6 +229,23 @@ class BucketMigrationTest {
     }
 
     @Test
+    void aPurgeKeepsAClaimButNoDigestOfTheContent() throws IOException {
+        minio.put("k", "erased");
+        attach();
+        client.call(request("DELETE", "k").with("tagging", ""));
+        jobs.update(JOB, job -> new Migration(job).detached(JobState.FINISHED));
+        purge("k");
+
+        assertThat(LocalBucket.of(metadata, keys, BUCKET).claims("").entries())
+                .singleElement()
+                .satisfies(claim -> assertThat(claim.etag()).isEmpty());
+        assertThat(problems(RunMode.COPY)).containsOnlyKeys("k");
+        assertThat(status(request("GET", "k"))).isEqualTo(404);
+        minio.delete("k");
+        assertThat(problems(RunMode.COPY)).isEmpty();
+    }
+
+    @Test
     void copiesTheQuotaOrSaysThatItCannotBeRead() throws IOException {
         assertThat(problems(RunMode.COPY)).isEmpty();
         assertThat(findings).anyMatch(one -> one.text().contains("admin:GetBucketQuota"));
