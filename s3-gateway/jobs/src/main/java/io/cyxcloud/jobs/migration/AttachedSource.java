@@ -191,15 +191,24 @@ record AttachedSource(
     }
 
     private ObjectPage listRemote(ListQuery query) {
+        return listRemote(query, query.startAfter());
+    }
+
+    /** Lists from a position at or before the query's. */
+    private ObjectPage listRemote(ListQuery query, String after) {
         Map<String, String> position =
-                new TreeMap<>(
-                        Map.of("delimiter", query.delimiter(), "start-after", query.startAfter()));
+                new TreeMap<>(Map.of("delimiter", query.delimiter(), "start-after", after));
         position.values().removeIf(String::isEmpty);
         try {
             RemoteBucket remote = new RemoteBucket(remote().client(), bucket.name(), false, false);
             while (true) {
                 ListingPage page = remote.page(query.prefix(), position, query.keysMax());
-                Optional<ObjectPage> usable = MergedListing.ofSource(query, page);
+                Optional<ObjectPage> usable =
+                        MergedListing.ofSource(
+                                query,
+                                after.equals(query.startAfter())
+                                        ? page
+                                        : MergedListing.after(query.startAfter(), page));
                 if (usable.isPresent()) {
                     return usable.get();
                 }
@@ -207,10 +216,14 @@ record AttachedSource(
                 position.putAll(page.next());
             }
         } catch (IOException e) {
-            if (SourceKeys.isInvalidName(e)) {
-                return ObjectPage.EMPTY;
+            if (!SourceKeys.isInvalidName(e)) {
+                throw failure(e);
             }
-            throw failure(e);
+            // Either no key can have the prefix, or the source rejects only the position.
+            String earlier = SourceKeys.beforeDotSegment(after);
+            return after.isEmpty()
+                    ? ObjectPage.EMPTY
+                    : listRemote(query, earlier.equals(after) ? "" : earlier);
         } catch (IllegalArgumentException e) {
             throw failure(new ProtocolException(e.getMessage()));
         }

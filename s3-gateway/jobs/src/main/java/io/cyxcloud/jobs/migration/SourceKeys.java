@@ -7,6 +7,8 @@ import io.cyxcloud.s3.protocol.core.Headers;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,18 @@ record SourceKeys(RemoteBucket source) {
                     "InvalidObjectName",
                     "InvalidURI",
                     "KeyTooLongError");
+
+    private static final Pattern DOT_SEGMENT =
+            Pattern.compile("(?U)(?<![^/\\\\])\\s*\\.\\.?\\s*(?![^/\\\\])");
+
+    /**
+     * Returns a key up to its first {@code .} or {@code ..} segment. MinIO rejects those even in
+     * the position of a listing.
+     */
+    static String beforeDotSegment(String key) {
+        Matcher segment = DOT_SEGMENT.matcher(key);
+        return segment.find() ? key.substring(0, segment.start()) : key;
+    }
 
     /** Returns whether a request failed because of its key or prefix. */
     static boolean isInvalidName(IOException failure) {

@@ -183,6 +183,18 @@ class BucketMigrationTest {
         assertThat(problems(RunMode.VERIFY_CONTENT)).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"b/../x,b/z c", "b/.,b/z c", "./,a b/- b/z c"})
+    void aListingContinuesAfterANameThatTheSourceRejects(String after, String expected)
+            throws IOException {
+        List.of("a", "b/-", "b/z", "c").forEach(key -> minio.put(key, "old"));
+        attach();
+        var list = request("GET", "").with("list-type", "2").with("start-after", after);
+
+        assertThat(client.readXml(list).all("Contents").stream().map(one -> one.childText("Key")))
+                .containsExactly(expected.split(" ", 0));
+    }
+
     @Test
     void onlyAFailureThatMayPassIsUnavailable() throws IOException {
         attach();

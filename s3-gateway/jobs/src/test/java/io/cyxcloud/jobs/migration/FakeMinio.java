@@ -80,6 +80,7 @@ final class FakeMinio implements AutoCloseable {
         }
         query.remove("");
         String prefix = query.getOrDefault("prefix", "");
+        String after = query.getOrDefault("start-after", "");
         Stored object = objects.get(key);
         if (failure != 0) {
             fail(exchange, failure, "Failure");
@@ -87,10 +88,12 @@ final class FakeMinio implements AutoCloseable {
             respond(exchange, settings.get("quota"), 403);
         } else if (key.contains("//") || prefix.contains("//")) {
             fail(exchange, 400, "XMinioInvalidObjectName");
+        } else if (after.matches("(.*/)?\\.\\.?(/.*)?")) {
+            fail(exchange, 400, "XMinioInvalidResourceName");
         } else if (key.equals("sse-c")) {
             fail(exchange, 400, "InvalidRequest");
         } else if (query.containsKey("list-type")) {
-            send(exchange, 200, listing(prefix));
+            send(exchange, 200, listing(prefix, after));
         } else if (key.isEmpty()) {
             respond(exchange, query.isEmpty() ? "" : settings.get(query.keySet().iterator().next()), 404);
         } else if (object == null) {
@@ -106,10 +109,10 @@ final class FakeMinio implements AutoCloseable {
         }
     }
 
-    private String listing(String prefix) {
+    private String listing(String prefix, String after) {
         XmlWriter xml = XmlWriter.document("ListBucketResult").text("IsTruncated", false);
         objects.forEach((key, object) -> {
-            if (key.startsWith(prefix)) {
+            if (key.startsWith(prefix) && key.compareTo(after) > 0) {
                 xml.open("Contents")
                         .text("Key", key)
                         .text("ETag", object.etag())

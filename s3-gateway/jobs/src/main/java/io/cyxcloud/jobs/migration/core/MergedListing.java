@@ -88,6 +88,16 @@ public record MergedListing(
         return items;
     }
 
+    /** Returns a page of the source without the keys up to a position. */
+    public static ListingPage after(String position, ListingPage page) {
+        return new ListingPage(
+                page.versions().stream()
+                        .filter(one -> Listing.compareUtf8(one.key(), position) > 0)
+                        .toList(),
+                page.next(),
+                page.prefixes());
+    }
+
     /**
      * Converts a page of the source. Returns empty if it has nothing new and is not the last.
      *
