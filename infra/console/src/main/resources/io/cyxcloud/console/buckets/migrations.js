@@ -43,8 +43,12 @@ async function detach(bucket) {
     submit: async () => (await follow(await post('migrations/detach', {bucket}), progress)).result,
   });
   if (!result) return;
-  if (!result.detached)
-    await dialog({title: `${bucket} is not detached`, wide: true, content: findingsOf(bucket, result.comparison)});
+  if (!result.detached) {
+    const command = `cyxcloud migrate detach ${bucket} --accept-problems ${result.comparison.totals.problems}`;
+    const advice = el('p', {}, `Correct the problems and migrate again, or give up what they name with "${command}".`);
+    const content = [...findingsOf(bucket, result.comparison), advice];
+    await dialog({title: `${bucket} is not detached`, wide: true, content});
+  }
   refresh();
 }
 
