@@ -321,7 +321,7 @@ public sealed interface ObjectEvent {
     /**
      * A key no longer follows the source of its bucket's migration.
      *
-     * @param baseline see {@link ClaimBaseline}
+     * @param baseline see {@link io.cyxcloud.events.checksum.ClaimBaseline}
      */
     record KeyClaimed(BucketId bucket, String key, String baseline, RequestOrigin origin)
             implements OfKey {}

@@ -265,7 +265,7 @@ public interface Metadata extends AutoCloseable {
 
     /**
      * Returns a page of the keys that were changed during a read-through migration. In place of an
-     * ETag, each has its {@link io.cyxcloud.events.object.ClaimBaseline}.
+     * ETag, each has its {@link io.cyxcloud.events.checksum.ClaimBaseline}.
      */
     ObjectPage claims(ListQuery query);
 

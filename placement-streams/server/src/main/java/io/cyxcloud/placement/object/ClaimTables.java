@@ -1,6 +1,6 @@
 package io.cyxcloud.placement.object;
 
-import io.cyxcloud.events.object.ClaimBaseline;
+import io.cyxcloud.events.checksum.ClaimBaseline;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AnnounceWrite;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;

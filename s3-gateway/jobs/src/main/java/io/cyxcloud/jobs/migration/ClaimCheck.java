@@ -1,7 +1,7 @@
 package io.cyxcloud.jobs.migration;
 
+import io.cyxcloud.events.checksum.ClaimBaseline;
 import io.cyxcloud.events.object.Attribute;
-import io.cyxcloud.events.object.ClaimBaseline;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.copy.RemoteVersion;
 import io.cyxcloud.jobs.copy.VersionReader;

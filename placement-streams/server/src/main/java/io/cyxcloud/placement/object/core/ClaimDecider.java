@@ -1,6 +1,6 @@
 package io.cyxcloud.placement.object.core;
 
-import io.cyxcloud.events.object.ClaimBaseline;
+import io.cyxcloud.events.checksum.ClaimBaseline;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.KeyClaimed;

@@ -1,6 +1,6 @@
-package io.cyxcloud.events.object;
+package io.cyxcloud.events.checksum;
 
-import io.cyxcloud.events.checksum.MessageDigests;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.value.Retention;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
