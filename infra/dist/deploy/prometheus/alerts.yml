@@ -42,7 +42,7 @@ groups:
             `./cyxcloud status` lists the causes, most severe first. If the command fails, check the brokers and then
             metadata. /readyz on each process's metrics port reports why the process is not ready.
       - alert: CyxCloudNeedsOperator
-        expr: max by (kind) (cyxcloud_cluster_alerts{kind!~"replication_.*"}) > 0
+        expr: max by (kind) (cyxcloud_cluster_alerts{kind!~"replication_failing|replication_exceptions"}) > 0
         for: 1m
         labels: {severity: page}
         annotations:
@@ -50,7 +50,7 @@ groups:
           runbook: >-
             `./cyxcloud status` describes the condition and names the command that resolves it.
       - alert: CyxCloudReplicationNeedsOperator
-        expr: max by (kind) (cyxcloud_cluster_alerts{kind=~"replication_.*"}) > 0
+        expr: max by (kind) (cyxcloud_cluster_alerts{kind=~"replication_failing|replication_exceptions"}) > 0
         for: 15m
         labels: {severity: ticket}
         annotations:

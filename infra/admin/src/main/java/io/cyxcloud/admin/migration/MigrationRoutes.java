@@ -19,6 +19,7 @@ import io.cyxcloud.jobs.engine.JobSecrets;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.engine.RateLimit;
 import io.cyxcloud.jobs.migration.BucketMigration;
+import io.cyxcloud.jobs.migration.LocalBucket;
 import io.cyxcloud.jobs.migration.Migration;
 import io.cyxcloud.jobs.migration.MigrationJob;
 import io.cyxcloud.jobs.migration.RemoteStore;
@@ -66,7 +67,7 @@ public final class MigrationRoutes {
                         (_, request) -> sourceBuckets(request.source())),
                 Route.of(MigrationApi.START, routes::start),
                 Route.of(MigrationApi.CHECK, routes::check),
-                Route.of(MigrationApi.DETACH, (_, request) -> routes.detach(request.bucket())));
+                Route.of(MigrationApi.DETACH, routes::detach));
     }
 
     private RawS3Client openTarget() {
@@ -134,6 +135,7 @@ public final class MigrationRoutes {
                         "cannot create the bucket %s: %s".formatted(bucket, e.getMessage()));
             }
         }
+        Migration.releaseCancelledClaims(cluster.metadata(), bucket);
         JobStore store = new JobStore(cluster.metadata());
         String id = JobKind.MIGRATION.id(bucket);
         boolean attaches =
@@ -217,6 +219,8 @@ public final class MigrationRoutes {
                     "%s is not empty. A read-through shows the source's keys instead, so it needs --delete"
                             .formatted(bucket));
         }
+        RunLedger ledger = new RunLedger(bucket, MigrationProgress.START, _ -> {}, _ -> {});
+        ledger.target(LocalBucket.of(cluster.metadata(), cluster.jobSecrets().keys(), bucket));
         try (RawS3Client source = request.source().open();
                 RawS3Client target = openTarget()) {
             if (id.toString()
@@ -225,14 +229,7 @@ public final class MigrationRoutes {
                                     .first(HeadBucket.ID_HEADER))) {
                 throw AdminException.invalid("a bucket cannot read through to itself");
             }
-            new BucketMigration(
-                            source,
-                            bucket,
-                            target,
-                            bucket,
-                            RunMode.COPY,
-                            request.delete(),
-                            new RunLedger(bucket, MigrationProgress.START, _ -> {}, _ -> {}))
+            new BucketMigration(source, bucket, target, bucket, RunMode.COPY, request.delete(), ledger)
                     .prepareReadThrough();
         } catch (IOException e) {
             throw AdminException.conflict(
@@ -240,21 +237,64 @@ public final class MigrationRoutes {
         }
     }
 
-    private JobApi.Job detach(String bucket) throws IOException, InterruptedException {
-        return JobRoutes.view(
-                cluster.metadata(),
-                new JobStore(cluster.metadata())
-                        .update(JobKind.MIGRATION.id(bucket), MigrationRoutes::detached)
+    private JobApi.Job detach(Caller caller, MigrationApi.DetachRequest request)
+            throws IOException, InterruptedException {
+        String bucket = request.bucket();
+        Metadata metadata = cluster.metadata();
+        JobRow job =
+                metadata.job(JobKind.MIGRATION.id(bucket))
                         .orElseThrow(() ->
-                                AdminException.notFound("there is no migration of " + bucket)));
+                                AdminException.notFound("there is no migration of " + bucket));
+        if (!new Migration(job).readsThrough()) {
+            throw AdminException.conflict(bucket + " does not read through to a source");
+        }
+        if (!job.state().hasEnded()) {
+            throw AdminException.conflict(
+                    "%s is not completely copied: wait. 'cyxcloud job cancel %s' gives up the remaining keys"
+                            .formatted(bucket, job.id()));
+        }
+        var check =
+                new MigrationApi.CheckRequest(
+                        cluster.jobSecrets().decrypt(job, RemoteStore.class),
+                        bucket,
+                        request.quick() ? RunMode.VERIFY_METADATA : RunMode.VERIFY_CONTENT,
+                        false,
+                        job.rate(),
+                        request.printFindings());
+        return Jobs.of(cluster)
+                .start(
+                        caller,
+                        MigrationApi.DETACH,
+                        "Compare %s with %s, and detach it".formatted(bucket, check.source()),
+                        progress ->
+                                detachAfter(
+                                        compare(metadata, check, progress),
+                                        job,
+                                        request.acceptedProblems()));
     }
 
-    private static JobRow detached(JobRow job) {
+    /** The source may have changed since any earlier run, so only a new comparison counts. */
+    private Jobs.Outcome detachAfter(
+            MigrationApi.Summary comparison, JobRow compared, long acceptedProblems)
+            throws IOException, InterruptedException {
+        long problems = comparison.totals().problems();
+        boolean detaches = problems == 0 || problems == acceptedProblems;
+        if (detaches) {
+            var _ =
+                    new JobStore(cluster.metadata())
+                            .update(compared.id(), job -> detached(job, compared))
+                            .orElseThrow(() -> AdminException.conflict("the bucket was deleted"));
+        }
+        return new Jobs.Outcome(
+                "%s, with %d problems".formatted(detaches ? "detached" : "not detached", problems),
+                new MigrationApi.Detachment(detaches, comparison));
+    }
+
+    private static JobRow detached(JobRow job, JobRow compared) {
         Migration migration = new Migration(job);
-        if (!migration.hasCopiedAll()) {
+        if (!job.spec().equals(compared.spec()) || !migration.readsThrough()) {
             throw AdminException.conflict(
-                    "%s is not completely copied: wait, or correct the problems and start again. 'cyxcloud job cancel %s' gives up the remaining keys"
-                            .formatted(job.spec().bucketName(), job.id()));
+                    job.id() + " was started again, cancelled or detached during the comparison");
         }
         return migration.detached(JobState.FINISHED);
     }
@@ -274,11 +314,15 @@ public final class MigrationRoutes {
                         caller,
                         MigrationApi.CHECK,
                         description,
-                        progress -> compare(metadata, request, progress));
+                        progress -> {
+                            MigrationApi.Summary summary = compare(metadata, request, progress);
+                            return new Jobs.Outcome(summary.totals().problems() + " problems", summary);
+                        });
     }
 
-    private Jobs.Outcome compare(
-            Metadata metadata, MigrationApi.CheckRequest request, Jobs.Progress progress) {
+    private MigrationApi.Summary compare(
+            Metadata metadata, MigrationApi.CheckRequest request, Jobs.Progress progress)
+            throws IOException, InterruptedException {
         RunLedger ledger =
                 new RunLedger(
                         request.bucket(),
@@ -290,8 +334,8 @@ public final class MigrationRoutes {
                         },
                         keyCount -> progress.set(keyCount, 0));
         ledger.limitRate(RateLimit.of(request.rate()));
-        ledger.skip(Migration.claims(metadata, request.bucket()));
-        ledger.readThrough(Migration.attached(metadata, request.bucket()).isPresent());
+        Migration.releaseCancelledClaims(metadata, request.bucket());
+        ledger.target(LocalBucket.of(metadata, cluster.jobSecrets().keys(), request.bucket()));
         try (RawS3Client source = request.source().open();
                 RawS3Client target = openTarget()) {
 
@@ -309,8 +353,6 @@ public final class MigrationRoutes {
                     "the comparison of %s is incomplete: %s"
                             .formatted(request.bucket(), e.getMessage()));
         }
-        MigrationApi.Summary summary =
-                new MigrationApi.Summary(ledger.progress().totals(), ledger.progress().findings());
-        return new Jobs.Outcome(summary.totals().problems() + " problems", summary);
+        return new MigrationApi.Summary(ledger.progress().totals(), ledger.progress().findings());
     }
 }

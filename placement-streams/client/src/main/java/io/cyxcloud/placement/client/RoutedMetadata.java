@@ -49,6 +49,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindInlineVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindKeyUses;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindLastChange;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindLastPurge;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPacks;
@@ -75,6 +76,7 @@ import io.cyxcloud.placement.api.query.MetadataResponse.HistoryResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.JobsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.KeyUsesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.LastChangeResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.LastPurgeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectPageResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.PacksResponse;
@@ -117,6 +119,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -367,6 +370,12 @@ public final class RoutedMetadata implements Metadata {
     }
 
     @Override
+    public long purgedMs(BucketId bucket, String key) {
+        var query = new FindLastPurge(commands.partitionOf(bucket, key), bucket, key);
+        return client.query(query, LastPurgeResponse.class, Deadline.in(deadline)).logMs();
+    }
+
+    @Override
     public boolean hasChangedSince(BucketId bucket, String key, List<Long> endsMs) {
         var query = new FindLastChange(commands.partitionOf(bucket, key), bucket, key);
         return client.query(query, LastChangeResponse.class, Deadline.in(deadline)).historyMs()
@@ -473,6 +482,15 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public List<ObjectReply> executeIn(List<Integer> partitions, ForClone command) {
+        return broadcast(partitions, command);
+    }
+
+    @Override
+    public void releaseClaims(ObjectCommand.ReleaseClaims command) {
+        var _ = broadcast(IntStream.range(0, objectPartitions()).boxed().toList(), command);
+    }
+
+    private List<ObjectReply> broadcast(List<Integer> partitions, ObjectCommand.ForBucket command) {
         Deadline until = Deadline.in(deadline);
         return client.inParallel(
                 partitions.stream()

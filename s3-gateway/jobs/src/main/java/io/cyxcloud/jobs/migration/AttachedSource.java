@@ -15,12 +15,14 @@ import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.ingest.api.BodySink;
 import io.cyxcloud.jobs.copy.RemoteBucket;
+import io.cyxcloud.jobs.copy.Retries;
 import io.cyxcloud.jobs.copy.VersionReader;
 import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
 import io.cyxcloud.jobs.copy.core.ListingPage;
 import io.cyxcloud.jobs.migration.core.MergedListing;
 import io.cyxcloud.jobs.migration.core.MigrationProgress;
 import io.cyxcloud.jobs.migration.core.RunMode;
+import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.jobs.s3client.http.ResponseStream;
 import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.Metadata;
@@ -59,6 +61,11 @@ record AttachedSource(
     private static final int CHUNK_BYTES = 64 << 20;
 
     @Override
+    public long epoch() {
+        return migration.job().lease().epoch();
+    }
+
+    @Override
     public boolean isCopied() {
         return migration.hasCopiedAll();
     }
@@ -72,33 +79,38 @@ record AttachedSource(
         }
         try {
             RemoteBucket remote = remote();
-            Headers head = remote.head(key);
+            Headers head = new SourceKeys(remote).head(key);
             if (head == null) {
-                var _ = remote.client().call(remote.request("HEAD", "")); // The bucket may be gone.
-
+                if (remote.head("") == null) {
+                    throw new ProtocolException("the source no longer has the bucket");
+                }
                 return local.row() == null ? local : found(null);
             }
             ListedKeyVersion version = RemoteBucket.described(key, null, head);
             ObjectVersion copy = local.row() == null ? null : local.row().version();
-            return copy != null
-                            && version.isSameAs(
-                                    new ListedKeyVersion(
-                                            key,
-                                            null,
-                                            false,
-                                            true,
-                                            copy.etag(),
-                                            copy.sizeBytes(),
-                                            copy.modifiedMs()))
-                    ? local
-                    : found(
-                            row(
-                                    version,
-                                    VersionReader.read(remote, version, head, SHOWN::contains)
-                                            .requireReadable()
-                                            .carried(AttributePath.MIGRATE)));
+            if (copy != null
+                    && version.isSameAs(
+                            new ListedKeyVersion(
+                                    key,
+                                    null,
+                                    false,
+                                    true,
+                                    copy.etag(),
+                                    copy.sizeBytes(),
+                                    copy.modifiedMs()))) {
+                return local;
+            }
+            if (version.modifiedMs() <= local().purgedMs(key)) {
+                return local;
+            }
+            return found(
+                    row(
+                            version,
+                            VersionReader.read(remote, version, head, SHOWN::contains)
+                                    .requireReadable()
+                                    .carried(AttributePath.MIGRATE)));
         } catch (IOException e) {
-            throw unavailable(e);
+            throw failure(e);
         }
     }
 
@@ -137,7 +149,7 @@ record AttachedSource(
             for (long left = length; left > 0; ) {
                 byte[] piece = body.readNBytes((int) Math.min(left, BUFFER_BYTES));
                 if (piece.length == 0) {
-                    throw unavailable(new EOFException("the object ended early"));
+                    throw failure(new EOFException("the object ended early"));
                 }
                 left -= piece.length;
                 sink.write(Unpooled.wrappedBuffer(piece));
@@ -169,7 +181,7 @@ record AttachedSource(
             }
             return body;
         } catch (IOException e) {
-            throw unavailable(e);
+            throw failure(e);
         }
     }
 
@@ -179,23 +191,41 @@ record AttachedSource(
     }
 
     private ObjectPage listRemote(ListQuery query) {
+        return listRemote(query, query.startAfter());
+    }
+
+    /** Lists from a position at or before the query's. */
+    private ObjectPage listRemote(ListQuery query, String after) {
         Map<String, String> position =
-                new TreeMap<>(
-                        Map.of("delimiter", query.delimiter(), "start-after", query.startAfter()));
+                new TreeMap<>(Map.of("delimiter", query.delimiter(), "start-after", after));
         position.values().removeIf(String::isEmpty);
         try {
             RemoteBucket remote = new RemoteBucket(remote().client(), bucket.name(), false, false);
             while (true) {
                 ListingPage page = remote.page(query.prefix(), position, query.keysMax());
-                Optional<ObjectPage> usable = MergedListing.ofSource(query, page);
+                Optional<ObjectPage> usable =
+                        MergedListing.ofSource(
+                                query,
+                                after.equals(query.startAfter())
+                                        ? page
+                                        : MergedListing.after(query.startAfter(), page));
                 if (usable.isPresent()) {
                     return usable.get();
                 }
 
                 position.putAll(page.next());
             }
-        } catch (IOException | IllegalArgumentException e) {
-            throw unavailable(e);
+        } catch (IOException e) {
+            if (!SourceKeys.isInvalidName(e)) {
+                throw failure(e);
+            }
+            // Either no key can have the prefix, or the source rejects only the position.
+            String earlier = SourceKeys.beforeDotSegment(after);
+            return after.isEmpty()
+                    ? ObjectPage.EMPTY
+                    : listRemote(query, earlier.equals(after) ? "" : earlier);
+        } catch (IllegalArgumentException e) {
+            throw failure(new ProtocolException(e.getMessage()));
         }
     }
 
@@ -206,13 +236,13 @@ record AttachedSource(
                 sources.pulls().await(new ObjectName(bucket.bucket(), key), this::copy);
             }
         } catch (IOException e) {
-            throw unavailable(e);
+            throw failure(e);
         }
     }
 
     private void copy(String key) throws IOException {
         RunLedger ledger = new RunLedger(bucket.name(), MigrationProgress.START, _ -> {}, _ -> {});
-        ledger.skip(this::isClaimed);
+        ledger.targetOfPull(local());
         RemoteBucket remote = remote();
         new KeyMigration(
                         remote,
@@ -224,7 +254,11 @@ record AttachedSource(
     }
 
     private boolean isClaimed(String key) {
-        return metadata.isClaimed(bucket.bucket(), key);
+        return local().isClaimed(key);
+    }
+
+    private LocalBucket local() {
+        return new LocalBucket(metadata, sources.keys(), bucket);
     }
 
     private RemoteBucket remote() throws IOException {
@@ -232,13 +266,30 @@ record AttachedSource(
     }
 
     /** The cause can name internal addresses, so only the log has it. */
-    private S3Exception unavailable(Exception cause) {
+    private S3Exception failure(IOException cause) {
         LOG.warn(
                 "cannot read {} from {}: {}",
                 bucket.name(),
                 migration.plan().endpoint(),
                 cause.getMessage());
-        return S3Error.SERVICE_UNAVAILABLE.failure(
-                "The bucket is being migrated, and its source cannot be read. The gateway's log has the cause.");
+        if (mayPass(cause)) {
+            return S3Error.SERVICE_UNAVAILABLE.failure(
+                    "The bucket is being migrated, and its source cannot be read. The gateway's log has the cause.");
+        }
+        String reason =
+                cause instanceof RejectedRequestException rejected
+                        ? "HTTP %d %s".formatted(rejected.status(), rejected.code()).strip()
+                        : "an unusable response";
+        return S3Error.INVALID_BUCKET_STATE.failure(
+                "The bucket is being migrated, and this cannot be taken from its source (%s). The gateway's log has the cause."
+                        .formatted(reason));
+    }
+
+    /** Returns whether a retry may succeed, also after a race with a write or on a full disk. */
+    private static boolean mayPass(IOException failure) {
+        return Retries.isTransient(failure)
+                || (failure instanceof RejectedRequestException rejected
+                        && Set.of(404, 412, 507).contains(rejected.status())
+                        && !rejected.code().equals("NoSuchBucket"));
     }
 }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +42,12 @@ record KeyMigration(
      * Takes both sides as they are listed. After a failure, the key's later versions are not
      * copied.
      */
-    void run(String key, List<ListedKeyVersion> atSource, List<ListedKeyVersion> atTarget)
+    void run(String key, List<ListedKeyVersion> listed, List<ListedKeyVersion> atTarget)
             throws IOException {
+        List<ListedKeyVersion> purged = purged(key, listed, atTarget);
+        Set<ListedKeyVersion> withheld = Set.copyOf(purged);
+        List<ListedKeyVersion> atSource =
+                listed.stream().filter(version -> !withheld.contains(version)).toList();
         KeyPlan plan =
                 KeyPlan.of(
                         ListingPage.oldestFirst(atSource),
@@ -101,22 +106,43 @@ record KeyMigration(
         } else if (mode != RunMode.COPY) {
             plan.copied().forEach(pair -> ledger.count(pair.source()));
         }
+        purged.forEach(version ->
+                ledger.problem(
+                        key,
+                        version.label()
+                                + " is not copied, because the key was purged here since; delete it at the source, or write it again"));
         plan.blocked()
                 .forEach(version ->
                         ledger.problem(
                                 key,
                                 version.label()
                                         + " is not copied, because this cluster has a newer one; delete the newer ones here to copy it"));
-        if (plan.blocked().isEmpty()) {
+        // What is here may be newer than a version that is not copied.
+        if (plan.blocked().isEmpty() && purged.isEmpty()) {
             for (ListedKeyVersion version : plan.extra()) {
                 removeExtra(version);
             }
         }
     }
 
+    /** Returns the source's versions that the target lacks, and that a purge may have removed. */
+    private List<ListedKeyVersion> purged(
+            String key, List<ListedKeyVersion> atSource, List<ListedKeyVersion> atTarget) {
+        Set<ListedKeyVersion.Identity> copied =
+                atTarget.stream().map(ListedKeyVersion::identity).collect(Collectors.toSet());
+        List<ListedKeyVersion> lacking =
+                atSource.stream().filter(version -> !copied.contains(version.identity())).toList();
+        LocalBucket local = ledger.local().orElse(null);
+        if (local == null || lacking.isEmpty()) {
+            return List.of();
+        }
+        long purgedMs = local.purgedMs(key);
+        return lacking.stream().filter(version -> version.modifiedMs() <= purgedMs).toList();
+    }
+
     /**
      * Copies one key, even if the source's listings hide it. Throws unless both sides then have the
-     * same current state.
+     * same current state, or a purge withholds the source's.
      */
     void pull(String key) throws IOException {
         var _ =
@@ -124,18 +150,23 @@ record KeyMigration(
                     if (ledger.skips(key)) {
                         return false;
                     }
-                    List<ListedKeyVersion> listed = source.versionsOf(key);
-                    Headers hidden = listed.isEmpty() ? source.head(key) : null;
+                    SourceKeys keys = new SourceKeys(source);
+                    List<ListedKeyVersion> listed = keys.versionsOf(key);
+                    Headers hidden = listed.isEmpty() ? keys.head(key) : null;
                     List<ListedKeyVersion> atSource =
                             hidden == null
                                     ? listed
                                     : List.of(RemoteBucket.described(key, null, hidden));
-                    run(key, atSource, target.versionsOf(key));
+                    List<ListedKeyVersion> atTarget = target.versionsOf(key);
+                    run(key, atSource, atTarget);
+                    List<ListedKeyVersion> newestFirst =
+                            ListingPage.oldestFirst(atSource).reversed();
                     // Older versions may differ, because the lifecycle rules of both sides expire
                     // them.
                     if (!ledger.progress().findings().isEmpty()
-                            && !currentEtag(ListingPage.oldestFirst(atSource).reversed())
-                                    .equals(currentEtag(target.versionsOf(key)))
+                            && !currentEtag(newestFirst).equals(currentEtag(target.versionsOf(key)))
+                            && purged(key, newestFirst.stream().limit(1).toList(), atTarget)
+                                    .isEmpty()
                             && !ledger.skips(key)) {
                         throw new ProtocolException(
                                 key + ": " + ledger.progress().findings().getLast().text());
