@@ -149,7 +149,8 @@ final class KeyCommands {
                             c.condition(),
                             c.atMs(),
                             c.checksum(),
-                            origin);
+                            origin,
+                            c.listedChecksums());
             case AbortUpload c -> new AbortUpload(id, bucket, key, c.upload(), c.atMs(), origin);
             case ExpireVersion c -> new ExpireVersion(id, bucket, key, c.version(), origin);
             case ExpireUpload c -> new ExpireUpload(id, bucket, key, c.upload(), origin);

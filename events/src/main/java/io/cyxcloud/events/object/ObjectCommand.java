@@ -5,6 +5,7 @@ import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.object.Encryption.KmsEncryption;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CloneStep;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
@@ -539,6 +540,8 @@ public sealed interface ObjectCommand {
      *
      * @param version id of the new version; {@link UploadId#version} is the one that clients know
      * @param checksum object checksum that the client expects, in Base64; null if unspecified
+     * @param listedChecksums digest of the part checksums and the checksum type that the request
+     *     states; a retry must have the same
      */
     record CompleteUpload(
             CommandId commandId,
@@ -550,13 +553,14 @@ public sealed interface ObjectCommand {
             WriteCondition condition,
             long atMs,
             @Nullable String checksum,
-            RequestOrigin origin)
+            RequestOrigin origin,
+            Bytes listedChecksums)
             implements ForKey {
         public CompleteUpload {
             parts = List.copyOf(parts);
         }
 
-        /** Creates the command without an origin. */
+        /** Creates the command without an origin or listed checksums. */
         public CompleteUpload(
                 CommandId commandId,
                 BucketId bucket,
@@ -577,7 +581,8 @@ public sealed interface ObjectCommand {
                     condition,
                     atMs,
                     checksum,
-                    RequestOrigin.UNKNOWN);
+                    RequestOrigin.UNKNOWN,
+                    Bytes.EMPTY);
         }
     }
 

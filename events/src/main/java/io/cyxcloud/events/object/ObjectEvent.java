@@ -5,6 +5,7 @@ import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.object.Encryption.KmsEncryption;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.Clone;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
@@ -279,14 +280,20 @@ public sealed interface ObjectEvent {
             BucketId bucket, String key, UploadId upload, UploadPart part, RequestOrigin origin)
             implements OfKey {}
 
-    /** A multipart upload completed, and its parts now belong to the given version. */
+    /**
+     * A multipart upload completed, and its parts now belong to the given version.
+     *
+     * @param completion digest of the listed parts, their checksums and the condition; a retry must
+     *     have the same
+     */
     record UploadCompleted(
             BucketId bucket,
             String key,
             UploadId upload,
             VersionId version,
             long atMs,
-            RequestOrigin origin)
+            RequestOrigin origin,
+            Bytes completion)
             implements OfKey {}
 
     record UploadAborted(

@@ -24,6 +24,7 @@ class RedactorTest {
                     "Annotation.checksums",
                     "Annotation.etag",
                     "Annotation.name",
+                    "CompleteUpload.listedChecksums",
                     "CustomerKeyEncryption.keyCheck",
                     "CustomerKeyEncryption.salt",
                     "DeleteAnnotation.name",
@@ -40,6 +41,7 @@ class RedactorTest {
                     "ObjectContent.partEtags",
                     "ObjectTagged.tags",
                     "TagObject.tags",
+                    "UploadCompleted.completion",
                     "UploadPart.checksums",
                     "WrappedKey.wrapped");
 

@@ -8,6 +8,7 @@ import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
@@ -116,6 +117,10 @@ public final class VersionTables {
         if (named instanceof ExactVersion exact) {
             Optional.ofNullable(noncurrent(bucket, key, sequence(bucket, key, exact)))
                     .ifPresent(found::add);
+        }
+        if (command instanceof CompleteUpload complete) { // It may be a retry.
+            long sequence = sequence(bucket, key, ExactVersion.ofUpload(complete.version()));
+            Optional.ofNullable(noncurrent(bucket, key, sequence)).ifPresent(found::add);
         }
         boolean mayDelete = command instanceof DeleteObject || command instanceof ExpireVersion;
         if (current == null || (mayDelete && named != null)) {

@@ -91,6 +91,7 @@ class VersionModelTest {
         Map<String, String> tags = Map.of();
         @Nullable Retention retention;
         boolean hold;
+        @Nullable CompleteUpload completion;
 
         Version(VersionId id, boolean isNull, boolean isMarker, String etag) {
             this.id = id;
@@ -382,6 +383,29 @@ class VersionModelTest {
                 bucket.defaultRetention == null ? null : bucket.defaultRetention.startingAt(nowMs);
         written(bucket, key, created, reply);
         assertThat(metadata.execute(complete)).as("a retry, %s", seedHint()).isEqualTo(reply);
+        created.completion = complete;
+        // A client can repeat the request for a noncurrent version too.
+        Version any = bucket.of(key).get(random.nextInt(bucket.of(key).size()));
+        if (any.completion != null) {
+            assertThat(((ObjectWritten) completeAgain(any.completion, 1)).version())
+                    .as(seedHint())
+                    .isEqualTo(any.id);
+            assertRejected(completeAgain(any.completion, 2), Rejection.NO_SUCH_UPLOAD);
+        }
+    }
+
+    private ObjectReply completeAgain(CompleteUpload first, int partNumber) {
+        return metadata.execute(
+                new CompleteUpload(
+                        command(),
+                        first.bucket(),
+                        first.key(),
+                        first.upload(),
+                        first.version(),
+                        List.of(new PartReference(partNumber, first.parts().getFirst().etag())),
+                        first.condition(),
+                        nowMs,
+                        null));
     }
 
     private void delete(Bucket bucket, String key, WriteCondition condition) {

@@ -1,17 +1,18 @@
 package io.cyxcloud.s3.multipart;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectTemplate;
 import io.cyxcloud.events.object.PartReference;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.UploadId;
-import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.PartPage;
 import io.cyxcloud.placement.api.query.Rejection;
-import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.UploadRow;
 import io.cyxcloud.s3.encryption.BodyEncryption;
 import io.cyxcloud.s3.lifecycle.core.LifecycleFormatter;
@@ -30,6 +31,7 @@ import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.S3ErrorMapper;
 import io.cyxcloud.s3.request.VersionParameter;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -66,7 +68,6 @@ public final class CompleteMultipartUpload implements OperationHandler {
                 || requestedParts.stream().anyMatch(part -> !part.checksums().isEmpty())) {
             checkParts(call, bucket, upload, requestedParts);
         }
-        call.reserveQuota(1, 0); // the parts' bytes were checked against the quota on upload
         Backend backend = call.backend();
         // null if the upload was completed or aborted; the command determines which
         UploadRow open =
@@ -74,6 +75,9 @@ public final class CompleteMultipartUpload implements OperationHandler {
                         .parts(bucket, call.key(), upload, 0, 0)
                         .map(PartPage::upload)
                         .orElse(null);
+        if (open != null) { // a retry adds nothing
+            call.reserveQuota(1, 0); // the parts' bytes were checked against the quota on upload
+        }
         ObjectTemplate template = open == null ? null : open.template();
         BodyEncryption key = template == null ? null : BodyEncryption.ofPart(call, template);
         String expected = template == null ? null : expectedChecksum(call, template);
@@ -94,7 +98,9 @@ public final class CompleteMultipartUpload implements OperationHandler {
                                 listed,
                                 condition,
                                 ImportHeaders.modifiedMs(call),
-                                expected));
+                                expected,
+                                RequestOrigin.UNKNOWN,
+                                listedChecksums(call, requestedParts)));
         ObjectReply.ObjectWritten written = written(call, bucket, upload, listed, reply);
         if (template == null) {
             checkCompleted(call, written);
@@ -130,6 +136,14 @@ public final class CompleteMultipartUpload implements OperationHandler {
         } catch (NumberFormatException e) {
             throw S3Error.MALFORMED_XML.failure();
         }
+    }
+
+    /** The checksums of 10,000 parts would not fit into a command. */
+    private static Bytes listedChecksums(S3Call call, List<RequestedPart> parts) {
+        String text =
+                call.headers().first("x-amz-checksum-type")
+                        + parts.stream().map(RequestedPart::checksums).toList();
+        return Bytes.copyOf(MessageDigests.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns the object checksum that the client expects, or null if none applies. */
@@ -185,25 +199,16 @@ public final class CompleteMultipartUpload implements OperationHandler {
         }
     }
 
-    /** Returns the written object. A retry of a successful completion returns the same object. */
+    /** Returns the written object. An identical retry of a completion returns the same object. */
     private static ObjectReply.ObjectWritten written(
             S3Call call,
             BucketId bucket,
             UploadId upload,
             List<PartReference> listed,
             ObjectReply reply) {
-        boolean uploadMissing =
-                reply instanceof ObjectReply.ObjectRejected rejected
-                        && rejected.reason() == Rejection.NO_SUCH_UPLOAD;
-        if (uploadMissing) {
-            FoundVersion found = Parts.completed(call, bucket, upload);
-            ObjectRow row = found.row();
-            if (row == null) {
-                throw Parts.noSuchUpload(upload);
-            }
-            return ObjectReply.ObjectWritten.of(
-                            row.version(), found.versioned() ? row.name() : null)
-                    .withExpiry(found.expiry());
+        if (reply instanceof ObjectReply.ObjectRejected rejected
+                && rejected.reason() == Rejection.NO_SUCH_UPLOAD) {
+            throw Parts.noSuchUpload(upload);
         }
         if (reply instanceof ObjectReply.ObjectRejected rejected
                 && (rejected.reason() == Rejection.INVALID_PART

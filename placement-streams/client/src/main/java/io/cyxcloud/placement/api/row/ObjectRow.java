@@ -3,6 +3,7 @@ package io.cyxcloud.placement.api.row;
 import io.cyxcloud.events.object.Annotation;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.UploadId;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param sinceMs for a current version, the log time of the command that last changed the row, Unix
  *     ms; 0 until the row is stored
  * @param replication null unless it has changed, is a replica, or its bucket is replicated
+ * @param completion digest of the request that completed the upload, used to recognize a client's
+ *     retry; null if none
  */
 public record ObjectRow(
         ObjectVersion version,
@@ -29,8 +32,21 @@ public record ObjectRow(
         long sequence,
         boolean nullVersion,
         long sinceMs,
-        @Nullable ReplicationState replication)
+        @Nullable ReplicationState replication,
+        @Nullable Bytes completion)
         implements VersionRow {
+    /** Creates a row that no request has completed. */
+    public ObjectRow(
+            ObjectVersion version,
+            CommandId lastCommand,
+            @Nullable UploadId fromUpload,
+            long sequence,
+            boolean nullVersion,
+            long sinceMs,
+            @Nullable ReplicationState replication) {
+        this(version, lastCommand, fromUpload, sequence, nullVersion, sinceMs, replication, null);
+    }
+
     @Override
     public VersionId id() {
         return version.id();
@@ -56,7 +72,7 @@ public record ObjectRow(
 
     public ObjectRow withVersion(ObjectVersion newVersion) {
         return new ObjectRow(
-                newVersion, lastCommand, fromUpload, sequence, nullVersion, sinceMs, replication);
+                newVersion, lastCommand, fromUpload, sequence, nullVersion, sinceMs, replication, completion);
     }
 
     public ObjectRow withBody(ObjectBody body) {
@@ -65,12 +81,17 @@ public record ObjectRow(
 
     public ObjectRow withSince(long nowMs) {
         return new ObjectRow(
-                version, lastCommand, fromUpload, sequence, nullVersion, nowMs, replication);
+                version, lastCommand, fromUpload, sequence, nullVersion, nowMs, replication, completion);
     }
 
     @Override
     public ObjectRow withReplication(ReplicationState value) {
         return new ObjectRow(
-                version, lastCommand, fromUpload, sequence, nullVersion, sinceMs, value);
+                version, lastCommand, fromUpload, sequence, nullVersion, sinceMs, value, completion);
+    }
+
+    public ObjectRow withCompletion(Bytes value) {
+        return new ObjectRow(
+                version, lastCommand, fromUpload, sequence, nullVersion, sinceMs, replication, value);
     }
 }

@@ -53,7 +53,8 @@ public final class SenderTime {
                             c.condition(),
                             logMs,
                             c.checksum(),
-                            c.origin());
+                            c.origin(),
+                            c.listedChecksums());
             // Deleting a named version keeps its time: both clocks must agree that a lock has
             // ended.
             case DeleteObject c when c.version() == null && c.atMs() < oldestMs ->

@@ -149,7 +149,8 @@ public final class ObjectFold {
                 int sliceBytes = state.upload().sliceBytes() + SliceBudget.cost(committed.part());
                 yield state.withUpload(state.upload().withSliceBytes(sliceBytes), parts);
             }
-            case UploadCompleted _, UploadAborted _ -> state.withUpload(null, new TreeMap<>());
+            case UploadCompleted completed -> uploadCompleted(state, completed);
+            case UploadAborted _ -> state.withUpload(null, new TreeMap<>());
             case BucketFenced encrypted -> state.withFence(new FenceRow(encrypted.deletion()));
             case CloneChanged _, KeyClaimed _ -> state; // They have tables of their own.
             case ReplicationRecorded recorded ->
@@ -181,6 +182,15 @@ public final class ObjectFold {
     private static ObjectState uploadStarted(ObjectState state, UploadStarted event) {
         UploadRow upload = uploadRow(state, event);
         return state.withUpload(upload, state.parts()).withWriteCount(upload.writeCount());
+    }
+
+    private static ObjectState uploadCompleted(ObjectState state, UploadCompleted event) {
+        List<VersionRow> versions = state.versions();
+        versions.replaceAll(version ->
+                version instanceof ObjectRow row && row.id().equals(event.version())
+                        ? row.withCompletion(event.completion())
+                        : version);
+        return withOrderedVersions(state, versions).withUpload(null, new TreeMap<>());
     }
 
     /** Returns the row of a new upload. The key's first upload starts its write counter at 1. */

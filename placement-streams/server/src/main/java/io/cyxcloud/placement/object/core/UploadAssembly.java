@@ -11,12 +11,15 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.PartReference;
 import io.cyxcloud.events.object.UploadChecksum;
 import io.cyxcloud.events.object.UploadPart;
+import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.query.Rejection;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -92,6 +95,31 @@ final class UploadAssembly {
         }
         String computed = version.checksums().get(rule.algorithm());
         return computed != null && rule.matches(computed, expected);
+    }
+
+    /** Returns what identifies a request: its parts, their checksums and its condition. */
+    static Bytes digest(CompleteUpload complete) {
+        StringBuilder text = new StringBuilder(complete.listedChecksums().toHex());
+        for (PartReference part : complete.parts()) {
+            String etag = part.etag().toLowerCase(Locale.ROOT);
+            text.append(" " + part.number() + ":" + etag.length() + ":" + etag);
+        }
+        text.append(
+                switch (complete.condition()) {
+                    case WriteCondition.Always _ -> " always";
+                    case WriteCondition.IfAbsent(String etag) -> " if-none-match " + etag;
+                    case WriteCondition.IfEtag(String etag) -> " if-match " + etag;
+                    case WriteCondition.Imported(var after, var afterEtag, var etag, var replica) ->
+                            String.join(
+                                    " ",
+                                    " import",
+                                    after == null ? "" : after.text(),
+                                    afterEtag,
+                                    etag == null ? "" : etag,
+                                    replica == null ? "" : replica.sequence() + " " + replica.name().text());
+                });
+        return Bytes.copyOf(
+                MessageDigests.sha256().digest(text.toString().getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns the object's checksums, which are empty if a part has none. */

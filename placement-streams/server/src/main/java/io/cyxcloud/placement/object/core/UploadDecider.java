@@ -84,15 +84,9 @@ final class UploadDecider {
 
     static Decision<ObjectEvent, ObjectReply> complete(
             ObjectState state, CompleteUpload complete, long logMs) {
-        ObjectRow row = state.row();
         UploadRow upload = state.upload();
         if (upload == null) {
-            return row != null && complete.upload().equals(row.fromUpload())
-                    ? Decision.reply(
-                            ObjectWritten.of(
-                                    row.version(),
-                                    state.nameOf(row))) // The client repeated the request.
-                    : noSuchUpload(complete.upload());
+            return completeAgain(state, complete);
         }
         Optional<ObjectRejected> rejection =
                 UploadAssembly.check(state.parts(), complete.parts())
@@ -108,9 +102,7 @@ final class UploadDecider {
         }
         ObjectVersion version = UploadAssembly.assemble(upload.template(), state.parts(), complete);
         if (!UploadAssembly.matchesExpectedChecksum(upload.template(), complete, version)) {
-            return rejected(
-                    Rejection.BAD_DIGEST,
-                    "expected " + complete.checksum() + ", computed " + version.checksums());
+            return badDigest(complete, version);
         }
         ObjectCommitted committed =
                 ObjectDecider.committed(
@@ -127,7 +119,38 @@ final class UploadDecider {
                         complete.upload(),
                         version.id(),
                         complete.atMs(),
-                        complete.origin()));
+                        complete.origin(),
+                        UploadAssembly.digest(complete)));
+    }
+
+    /** Repeats the reply to an identical request, for as long as its version exists. */
+    private static Decision<ObjectEvent, ObjectReply> completeAgain(
+            ObjectState state, CompleteUpload complete) {
+        ObjectRow row = state.objectWithId(complete.version());
+        if (row == null
+                || !complete.upload().equals(row.fromUpload())
+                || !UploadAssembly.digest(complete).equals(row.completion())) {
+            return noSuchUpload(complete.upload());
+        }
+        String expected = complete.checksum();
+        if (expected != null
+                && row.version().checksums().values().stream()
+                        .noneMatch(own -> own.equals(expected) || own.startsWith(expected + "-"))) {
+            return badDigest(complete, row.version());
+        }
+        return Decision.reply(
+                ObjectWritten.of(row.version(), state.nameOf(row))
+                        .withExpiry(
+                                row.equals(state.row())
+                                        ? Expirations.of(state.lifecycle(), complete.key(), row.version())
+                                        : null));
+    }
+
+    private static Decision<ObjectEvent, ObjectReply> badDigest(
+            CompleteUpload complete, ObjectVersion version) {
+        return rejected(
+                Rejection.BAD_DIGEST,
+                "expected " + complete.checksum() + ", computed " + version.checksums());
     }
 
     /**

@@ -41,6 +41,7 @@ import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteCondition.IfAbsent;
 import io.cyxcloud.events.object.WriteCondition.IfEtag;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.api.query.ObjectReply;
@@ -55,6 +56,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ObjectDeciderTest {
@@ -257,6 +259,52 @@ class ObjectDeciderTest {
         assertThat(when(after, complete(1, 2, 9)))
                 .as("a repeat")
                 .isEqualTo(Decision.reply(decision.reply()));
+    }
+
+    @Test
+    void onlyAnIdenticalRequestCompletesAnUploadAgain() {
+        ObjectState open =
+                given(started(), partCommitted(1, 11, 5 * MIB), partCommitted(2, 12, 5 * MIB));
+        Decision<ObjectEvent, ObjectReply> first = when(open, complete(1));
+        ObjectState done = ObjectFold.apply(open, first.events());
+        List<PartReference> same = complete(1).parts();
+
+        assertThat(when(done, retry(same, new Always(), null, Bytes.EMPTY)))
+                .isEqualTo(Decision.reply(first.reply()));
+        for (CompleteUpload other :
+                List.of(
+                        retry(complete(1, 2).parts(), new Always(), null, Bytes.EMPTY),
+                        retry(List.of(new PartReference(2, etag(11))), new Always(), null, Bytes.EMPTY),
+                        retry(List.of(new PartReference(1, etag(12))), new Always(), null, Bytes.EMPTY),
+                        retry(same, new WriteCondition.IfAbsent(), null, Bytes.EMPTY),
+                        retry(same, new WriteCondition.IfEtag("*"), null, Bytes.EMPTY),
+                        retry(same, new WriteCondition.Imported(null, "", "e"), null, Bytes.EMPTY),
+                        retry(same, new Always(), null, Bytes.ofHex("01")))) {
+            assertRejected(when(done, other), Rejection.NO_SUCH_UPLOAD);
+        }
+        assertRejected(
+                when(done, retry(same, new Always(), "AAAAAA==", Bytes.EMPTY)),
+                Rejection.BAD_DIGEST);
+    }
+
+    /** A client's retry is another command. */
+    private static CompleteUpload retry(
+            List<PartReference> parts,
+            WriteCondition condition,
+            @Nullable String checksum,
+            Bytes listedChecksums) {
+        return new CompleteUpload(
+                command(51),
+                BUCKET,
+                "k",
+                upload(1),
+                complete().version(),
+                parts,
+                condition,
+                100,
+                checksum,
+                RequestOrigin.UNKNOWN,
+                listedChecksums);
     }
 
     @Test
