@@ -44,7 +44,8 @@ final class KeyCommands {
                             c.method(),
                             c.restoredFromMs(),
                             c.annotations(),
-                            origin);
+                            origin,
+                            c.copyLease());
             case DeleteObject c ->
                     new DeleteObject(
                             id,

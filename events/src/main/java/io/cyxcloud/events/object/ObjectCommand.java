@@ -8,6 +8,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CloneStep;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.RequestOrigin;
@@ -61,6 +62,7 @@ public sealed interface ObjectCommand {
      * @param annotations annotations that a copy starts with, encrypted like the version. For a
      *     restore, those that the past version had, without inline bytes; the partition shares
      *     their texts
+     * @param copyLease for the restore of a packed version, the lease of its lookup; otherwise null
      */
     record CommitObject(
             CommandId commandId,
@@ -71,10 +73,25 @@ public sealed interface ObjectCommand {
             WriteMethod method,
             long restoredFromMs,
             List<Annotation> annotations,
-            RequestOrigin origin)
+            RequestOrigin origin,
+            @Nullable CopyLease copyLease)
             implements ForKey {
         public CommitObject {
             annotations = List.copyOf(annotations);
+        }
+
+        /** Creates the command without a copy lease. */
+        public CommitObject(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                ObjectVersion version,
+                WriteCondition condition,
+                WriteMethod method,
+                long restoredFromMs,
+                List<Annotation> annotations,
+                RequestOrigin origin) {
+            this(commandId, bucket, key, version, condition, method, restoredFromMs, annotations, origin, null);
         }
 
         /** Returns a plain put: it has no annotations and no origin, and restores nothing. */
@@ -106,7 +123,8 @@ public sealed interface ObjectCommand {
                     method,
                     restoredFromMs,
                     annotations,
-                    origin);
+                    origin,
+                    copyLease);
         }
     }
 

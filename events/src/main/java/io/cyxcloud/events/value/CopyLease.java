@@ -8,6 +8,9 @@ package io.cyxcloud.events.value;
  * lease, or has fenced earlier copies with a trim or a purge step. The source's partition takes no
  * part in a copy, so a copy does not depend on its log tail.
  *
+ * <p>A pack outlives a relocation in the same way, so the lease also covers the restore of a packed
+ * version.
+ *
  * @param readMs log time of the version's partition at the lookup, Unix ms
  * @param endMs log time after which the commit is rejected, Unix ms
  */

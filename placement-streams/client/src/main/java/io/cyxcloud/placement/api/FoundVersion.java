@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  *     time found nothing; otherwise 0
  * @param latestTags for an as-of read: the latest tags of the version found and the tags of the
  *     key's current object, where they differ from the row's; otherwise empty
- * @param copyLease when a copy can share the streams of the version; null if it has none, and for
- *     an as-of read
+ * @param copyLease when a copy can share the streams of the version, or for an as-of read, when a
+ *     restore can share its pack entry; null if it has none
  */
 public record FoundVersion(
         @Nullable ObjectRow row,

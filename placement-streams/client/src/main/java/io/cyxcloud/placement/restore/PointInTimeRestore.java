@@ -23,7 +23,9 @@ import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.api.OutOfHistoryException;
 import io.cyxcloud.placement.api.RetainedHistory;
 import io.cyxcloud.placement.api.query.ListedObject;
+import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.restore.RestoreStep.Outcome;
@@ -53,6 +55,9 @@ import org.jspecify.annotations.Nullable;
 public final class PointInTimeRestore {
     /** The number of keys that are restored at the same time. */
     public static final int KEYS_IN_FLIGHT_MAX = 64;
+
+    /** Only a stall, a trim or a purge step between a lookup and its command costs an attempt. */
+    private static final int ATTEMPTS_MAX = 3;
 
     /** Limits a restore to some of the changes. Called concurrently. */
     public interface Guard {
@@ -175,13 +180,7 @@ public final class PointInTimeRestore {
         }
         return dryRun
                 ? RestoreStep.of(change, Outcome.PLANNED, "")
-                : apply(
-                        change,
-                        command(
-                                key,
-                                past,
-                                annotations,
-                                current == null ? null : current.revisionTag()));
+                : apply(change, found, annotations, current == null ? null : current.revisionTag());
     }
 
     /** Returns whether the current object already has everything that a restore brings back. */
@@ -211,9 +210,10 @@ public final class PointInTimeRestore {
      */
     private ObjectCommand.ForKey command(
             String key,
-            @Nullable ObjectRow past,
+            FoundVersion found,
             List<Annotation> annotations,
             @Nullable String etag) {
+        ObjectRow past = found.row();
         var id = new CommandId(ids.get());
         WriteCondition condition = etag == null ? new IfAbsent() : new IfEtag(etag);
         if (past == null) {
@@ -235,11 +235,40 @@ public final class PointInTimeRestore {
                 annotations.stream()
                         .map(one -> one.withBody(one.body().withLease(leaseEndMs)))
                         .toList(),
-                origin);
+                origin,
+                found.copyLease());
     }
 
-    private RestoreStep apply(KeyChange change, ObjectCommand.ForKey command) {
-        if (!(metadata.execute(command.withOrigin(origin)) instanceof ObjectRejected rejected)) {
+    /** Sends the command. A packed version is looked up again if its copy lease has ended. */
+    private RestoreStep apply(
+            KeyChange change,
+            FoundVersion first,
+            List<Annotation> annotations,
+            @Nullable String etag) {
+        FoundVersion found = first;
+        for (int attempt = 1; ; attempt++) {
+            ObjectReply reply =
+                    metadata.execute(
+                            command(change.key(), found, annotations, etag).withOrigin(origin));
+            if (attempt == ATTEMPTS_MAX
+                    || found.copyLease() == null
+                    || !(reply instanceof ObjectRejected rejected
+                            && rejected.reason() == Rejection.LEASE_EXPIRED)) {
+                return stepOf(change, reply);
+            }
+            try {
+                found = point.find(metadata, bucket, change.key());
+            } catch (OutOfHistoryException e) {
+                return stepOf(change, reply);
+            }
+            if (found.row() == null) {
+                return stepOf(change, reply);
+            }
+        }
+    }
+
+    private static RestoreStep stepOf(KeyChange change, ObjectReply reply) {
+        if (!(reply instanceof ObjectRejected rejected)) {
             return RestoreStep.of(change, Outcome.MADE, "");
         }
         return switch (rejected.reason()) {

@@ -11,7 +11,6 @@ import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.object.ObjectCommand.UpdateEncryption;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.VersionId;
-import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.object.core.KeyHistory.FormerPack;
@@ -19,8 +18,6 @@ import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.row.RemovedRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,21 +81,6 @@ final class BodyTables {
         Bytes prefix = ObjectKeys.formerEntries(bucket, key);
         return rows.list(
                 prefix, StoreKeys.after(prefix), rowsMax, (at, _) -> ObjectKeys.formerPack(at));
-    }
-
-    /** Returns the versions that were relocated from an entry within the history window. */
-    List<ExactVersion> movedFrom(BucketId bucket, String key, Packed entry) {
-        Bytes prefix = ObjectKeys.formerEntries(bucket, key, entry);
-        List<ExactVersion> found = new ArrayList<>(); // One, unless the entry was restored.
-        rows.scan(
-                prefix,
-                StoreKeys.after(prefix),
-                (at, sequence) ->
-                        found.add(
-                                new ExactVersion(
-                                        ByteBuffer.wrap(sequence).getLong(),
-                                        ObjectKeys.formerPack(at).version())));
-        return found;
     }
 
     /** Returns whether a command leaves the bytes where they are, and rewraps their keys. */
@@ -175,13 +157,13 @@ final class BodyTables {
         }
     }
 
-    /** Records the old pack for as long as it may exist, for purges and for restores. */
+    /** Records the old pack for as long as it may exist, for purges. */
     private void retainFormerEntry(
             BucketId bucket, String key, ObjectRow row, CommandTimestamp at) {
         if (row.version().body() instanceof Packed entry) {
             history.retain(
                     ObjectKeys.formerEntry(bucket, key, entry, row.id()),
-                    ByteBuffer.allocate(Long.BYTES).putLong(row.sequence()).array(),
+                    new byte[0],
                     at);
         }
     }

@@ -173,13 +173,16 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
                     "x-cyx-import-after: the key was changed during a read-through migration");
         }
         long leaseMs = clock.leaseMs(command);
-        return StreamLease.guardCopy(
+        long fenceMs = history.copyFenceMs() - clock.row().shiftMs();
+        Decision<ObjectEvent, ObjectReply> guarded =
                 StreamLease.guardRestore(
                         StreamLease.guard(decision, command, leaseMs),
                         command,
-                        history.trimmedBeforeMs() - clock.historyMs() + leaseMs),
+                        history.trimmedBeforeMs() - clock.historyMs() + leaseMs);
+        return StreamLease.guardCopy(
+                StreamLease.guardRestoredPack(guarded, command, clock.timeMs(), fenceMs),
                 command,
-                history.copyFenceMs() - clock.row().shiftMs());
+                fenceMs);
     }
 
     private void store(Decided decided) {

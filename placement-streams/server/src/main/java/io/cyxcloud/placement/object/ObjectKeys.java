@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * 'j'  bucket(16) escaped-key version(16)         removed version with an inline or packed body
  * 'k'  bucket(16) escaped-key until(8) offset(8)  history row, superseded by that command
  * 'l'  bucket(16) escaped-key pack(16) entry(2)   pack entry that a version was relocated from;
- *      version(16)                                the value is its sequence
+ *      version(16)                                no value
  * 'm'  bucket(16) escaped-key owner(16)           released streams that no history row has
  *      offset(8)
  * 'n'  bucket(16) escaped-key                     sequence of the null version, if it is in 'v'
@@ -281,25 +281,18 @@ final class ObjectKeys {
     }
 
     static Bytes formerEntry(BucketId bucket, String key, Packed entry, VersionId version) {
-        return formerEntryPrefix(bucket, key, entry).uuid(version.value()).key();
-    }
-
-    /** Returns the key prefix of the versions that were relocated from one entry. */
-    static Bytes formerEntries(BucketId bucket, String key, Packed entry) {
-        return formerEntryPrefix(bucket, key, entry).key();
+        return new KeyBuilder('l')
+                .uuid(bucket.value())
+                .escaped(key)
+                .uuid(entry.pack().value())
+                .number(entry.index(), Short.BYTES)
+                .uuid(version.value())
+                .key();
     }
 
     /** Returns the key prefix of all former entries of an object key. */
     static Bytes formerEntries(BucketId bucket, String key) {
         return new KeyBuilder('l').uuid(bucket.value()).escaped(key).key();
-    }
-
-    private static KeyBuilder formerEntryPrefix(BucketId bucket, String key, Packed entry) {
-        return new KeyBuilder('l')
-                .uuid(bucket.value())
-                .escaped(key)
-                .uuid(entry.pack().value())
-                .number(entry.index(), Short.BYTES);
     }
 
     /** Extracts the version and the pack from the key of a former entry. */

@@ -34,7 +34,7 @@ record Restores(VersionTables versions, CloneTables clones) {
     /** Returns the commit that a restore stands for, or else the command itself. */
     ObjectCommand resolve(ObjectCommand command, long nowMs) {
         if (command instanceof CommitObject commit && commit.restoredFromMs() > 0) {
-            return commit.withVersion(restored(commit, versions.followRelocation(commit)));
+            return commit.withVersion(restored(commit, commit.version()));
         }
         if (!(command instanceof RestoreFromSnapshot restore)) {
             return command;

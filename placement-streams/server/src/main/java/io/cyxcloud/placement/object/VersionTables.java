@@ -3,9 +3,6 @@ package io.cyxcloud.placement.object;
 import io.cyxcloud.events.bucket.LifecycleRule;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.object.Annotation;
-import io.cyxcloud.events.object.Encryption;
-import io.cyxcloud.events.object.ObjectBody;
-import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
@@ -257,28 +254,6 @@ public final class VersionTables {
         return removed == null
                 ? null
                 : new StoredVersion(bucket, key, removed.row(), removed.removedMs());
-    }
-
-    /**
-     * Returns a restore's version, with the current location of the data if it is a pack entry that
-     * was relocated after the sender read it. The old pack may be deleted before the restore's
-     * lease ends.
-     */
-    ObjectVersion followRelocation(CommitObject commit) {
-        if (!(commit.version().body() instanceof Packed entry)) {
-            return commit.version();
-        }
-        for (ExactVersion version : bodies.movedFrom(commit.bucket(), commit.key(), entry)) {
-            StoredVersion moved = findStored(commit.bucket(), commit.key(), version);
-            if (moved != null) {
-                ObjectBody body = moved.row().version().body().withLease(entry.leaseEndMs());
-                Encryption encryption = moved.row().version().attributes().encryption();
-                return commit.version()
-                        .withBody(body)
-                        .withAttributes(old -> old.withEncryption(encryption));
-            }
-        }
-        return commit.version();
     }
 
     /** Returns the object that was current at a log time in Unix ms, including inline bytes. */

@@ -1,6 +1,8 @@
 package io.cyxcloud.placement.query;
 
+import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
@@ -69,6 +71,8 @@ final class ObjectResponses {
     static MetadataResponse asOf(ObjectView view, FindObjectAsOf find) {
         DeletionId fence = view.fencedBy(find.bucket());
         boolean versioned = view.rules(find.bucket()).isVersioned();
+        // The lease must start before the read.
+        CopyLease lease = CopyLease.startingAt(view.clock().timeMs(), view.horizonMs());
         ObjectRow row = view.objectAsOf(find.bucket(), find.key(), find.timeMs());
         long purgedMs = row == null ? view.purgedMs(find.bucket(), find.key()) : 0;
         return checkHistoryWindow(
@@ -84,7 +88,7 @@ final class ObjectResponses {
                         row == null
                                 ? List.of()
                                 : view.latestTags(find.bucket(), find.key(), row, find.timeMs()),
-                        null));
+                        row != null && row.version().body() instanceof Packed ? lease : null));
     }
 
     static MetadataResponse asOf(ObjectView view, ListObjectsAsOf list) {

@@ -30,6 +30,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
@@ -75,6 +76,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The real object and chunk processors behind the real client, with a packer that moves no bytes.
@@ -107,13 +109,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     private long idCount = 100;
 
     PackFixture(Path directory) {
-        var limits =
-                new FoldLimits(
-                        MembershipLimits.DEFAULT,
-                        GarbageLimits.of(HORIZON_MS, 3 * LEASE_MS),
-                        OBJECT_PARTITIONS,
-                        1,
-                        _ -> {});
+        FoldLimits limits = limits(HORIZON_MS);
         for (int i = 0; i < OBJECT_PARTITIONS; i++) {
             commands.add(new TopicLog<>(Topics.OBJECT_COMMANDS, i));
             objects.add(
@@ -206,6 +202,11 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     }
 
     ObjectReply put(BucketId into, String key, ObjectBody body, long restoredFromMs) {
+        return put(into, key, body, restoredFromMs, null);
+    }
+
+    ObjectReply put(
+            BucketId into, String key, ObjectBody body, long restoredFromMs, @Nullable CopyLease lease) {
         var version =
                 new ObjectVersion(
                         new ObjectIdentity(new VersionId(Given.id(++idCount)), nowMs),
@@ -221,7 +222,8 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                         WriteMethod.PUT,
                         restoredFromMs,
                         List.of(),
-                        RequestOrigin.UNKNOWN));
+                        RequestOrigin.UNKNOWN,
+                        lease));
     }
 
     void delete(String key) {
@@ -240,6 +242,33 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                     race.run();
                     return UUID.randomUUID();
                 });
+    }
+
+    /** Folds the object commands again with another history window, and returns the rows of tables. */
+    List<Map<String, String>> replay(Path directory, long horizonMs, String tables) {
+        List<Map<String, String>> rows = new ArrayList<>();
+        for (int i = 0; i < OBJECT_PARTITIONS; i++) {
+            FoldTask task =
+                    FoldTask.of(
+                            directory,
+                            AggregateKind.OBJECTS,
+                            new ServedPartitions(),
+                            limits(horizonMs),
+                            i,
+                            List.of(commands.get(i)));
+            task.drain();
+            rows.add(task.rows(tables));
+        }
+        return rows;
+    }
+
+    private static FoldLimits limits(long horizonMs) {
+        return new FoldLimits(
+                MembershipLimits.DEFAULT,
+                GarbageLimits.of(horizonMs, 3 * LEASE_MS),
+                OBJECT_PARTITIONS,
+                1,
+                _ -> {});
     }
 
     void purge(String key) {

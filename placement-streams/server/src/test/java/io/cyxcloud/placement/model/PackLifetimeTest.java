@@ -6,15 +6,20 @@ import static io.cyxcloud.placement.api.query.CompactionReason.SMALL;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.bucket.BucketRules;
+import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
@@ -22,13 +27,20 @@ import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.api.query.StoredVersion;
 import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.restore.Point;
+import io.cyxcloud.placement.restore.RestoreStep;
+import io.cyxcloud.placement.restore.TestRestore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Relocation, compaction and deletion of packs. The history window is 5 hours and a lease 1 hour.
@@ -230,20 +242,94 @@ final class PackLifetimeTest {
         assertThat(at.chunks.rows("MP")).isEmpty();
     }
 
-    @Test
-    void aRestoreFollowsARelocationThatOvertookIt() {
+    /** What happens to the old pack between a move and the command of a restore that it overtook. */
+    enum OldPack {
+        STAYS,
+        EXPIRES,
+        IS_RELEASED_BY_A_PURGE_STEP
+    }
+
+    @ParameterizedTest
+    @EnumSource(OldPack.class)
+    void aRestoreFollowsARelocationThatOvertookIt(OldPack fate, @TempDir Path directory) {
         StreamId old = at.putPack("key");
         long thenMs = at.nowMs;
         at.delete("key");
-        ObjectBody read = asOf("key", thenMs).version().body();
-        at.compact(List.of(old));
-        at.advance(20);
-        assertThat(at.deleted).containsExactly(old);
+        at.advance(5);
 
-        at.put("key", read.withLease(thenMs + PackFixture.HORIZON_MS), thenMs);
+        restore(
+                Point.at(thenMs),
+                () -> {
+                    at.compact(List.of(old));
+                    switch (fate) {
+                        case STAYS -> at.advance(10);
+                        case EXPIRES -> at.advance(20);
+                        case IS_RELEASED_BY_A_PURGE_STEP -> at.backUp();
+                    }
+                    assertThat(at.sweep().contains(old)).isEqualTo(fate != OldPack.STAYS);
+                });
         at.advance(400);
 
         assertThat(packOf("key")).isNotIn(at.deleted);
+        assertThat(at.replay(directory, PackFixture.MINUTE_MS, "o"))
+                .as("a replay that has forgotten the version before it moves")
+                .isEqualTo(at.objects.stream().map(task -> task.rows("o")).toList());
+    }
+
+    @Test
+    void aRestoreFollowsAVersionThatMovedIntoAStreamAndWasDeleted() {
+        var rules = new BucketRules(1, BucketVersioning.ENABLED, false, null);
+        at.broadcast(() -> new ApplyBucketRules(at.command(), at.bucket, rules, null, null));
+        StreamId old = at.putPack("key");
+        long thenMs = at.nowMs;
+        var version = new StoredVersion(at.bucket, "key", at.current("key"), 0);
+        var streamed = new Streamed(List.of(Given.stream(7, PackFixture.ENTRY_BYTES)));
+        at.delete("key");
+
+        restore(
+                Point.at(thenMs),
+                () -> {
+                    at.metadata.relocate(List.of(version.relocateTo(at.command(), streamed)));
+                    at.metadata.execute(
+                            new DeleteObject(
+                                    at.command(), at.bucket, "key", new Always(), at.nowMs, version.row().name(), false));
+                    at.advance(20);
+                    assertThat(at.deleted).containsExactly(old);
+                });
+
+        assertThat(at.current("key").version().body().firstStream()).isEqualTo(streamed.firstStream());
+    }
+
+    @Test
+    void theRestoreOfASnapshotFollowsARelocationThatOvertookIt() {
+        StreamId old = at.putPack("key");
+        Point snapshot = Point.of(new Clones(at.metadata).snapshot(at.bucket, "s"));
+        at.delete("key");
+
+        restore(
+                snapshot,
+                () -> {
+                    at.compact(List.of(old));
+                    at.advance(20);
+                    assertThat(at.deleted).containsExactly(old);
+                });
+        at.advance(400);
+
+        assertThat(packOf("key")).isNotIn(at.deleted);
+    }
+
+    /** Restores the only key. The race runs once, between its lookup and its command. */
+    private void restore(Point to, Runnable race) {
+        var hasRaced = new AtomicBoolean();
+        Runnable once =
+                () -> {
+                    if (!hasRaced.getAndSet(true)) {
+                        race.run();
+                    }
+                };
+        assertThat(TestRestore.run(at.restore(to, once)))
+                .extracting(RestoreStep::outcome)
+                .containsExactly(RestoreStep.Outcome.MADE);
     }
 
     @Test

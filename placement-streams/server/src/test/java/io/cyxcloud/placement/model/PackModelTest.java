@@ -15,6 +15,7 @@ import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectPurged;
 import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
@@ -175,9 +176,10 @@ final class PackModelTest {
         dropExpiredSamples();
         if (!samples.isEmpty()) {
             Sample then = samples.get(random.nextInt(samples.size()));
+            CopyLease lease = at.metadata.findAsOf(at.bucket, then.key(), then.timeMs()).copyLease();
             ObjectBody body =
                     read(then).version().body().withLease(then.timeMs() + PackFixture.HORIZON_MS);
-            unreliably(() -> at.put(then.key(), body, then.timeMs()));
+            unreliably(() -> at.put(at.bucket, then.key(), body, then.timeMs(), lease));
         }
     }
 

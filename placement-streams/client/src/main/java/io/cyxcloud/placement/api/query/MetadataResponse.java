@@ -75,8 +75,8 @@ public sealed interface MetadataResponse {
      *     later purge, Unix ms; otherwise 0
      * @param latestTags for a point-in-time read, the latest tags of the version found and the tags
      *     of the key's current object, where they differ from the row's; otherwise empty
-     * @param copyLease when a copy can share the streams of the version; null if it has none, and
-     *     for a point-in-time read
+     * @param copyLease when a copy can share the streams of the version, or for an as-of read, when
+     *     a restore can share its pack entry; null if it has none
      */
     record ObjectResponse(
             @Nullable ObjectRow row,

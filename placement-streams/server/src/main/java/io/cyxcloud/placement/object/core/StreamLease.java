@@ -12,6 +12,7 @@ import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.PutAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.StreamSlice;
@@ -121,6 +122,32 @@ public final class StreamLease {
                 return rejected(
                         Rejection.LEASE_EXPIRED,
                         "the source was looked up before the trim or purge at " + fenceMs);
+            }
+        }
+        return decision;
+    }
+
+    /**
+     * Returns the decision, or a rejection if it would restore a pack entry whose copy lease has
+     * ended. The version may have been relocated since its lookup, and the old pack is kept only
+     * for that lease. The history cannot tell, because a replay may have a shorter window.
+     *
+     * @param timeMs the partition's log time at the command, Unix ms
+     * @param fenceMs log time of the partition's latest trim or purge step, Unix ms
+     */
+    public static Decision<ObjectEvent, ObjectReply> guardRestoredPack(
+            Decision<ObjectEvent, ObjectReply> decision,
+            ObjectCommand command,
+            long timeMs,
+            long fenceMs) {
+        if (!decision.events().isEmpty()
+                && command instanceof CommitObject commit
+                && commit.restoredFromMs() > 0
+                && commit.version().body() instanceof Packed) {
+            CopyLease lease = commit.copyLease();
+            if (lease == null || timeMs > lease.endMs() || lease.readMs() <= fenceMs) {
+                return rejected(
+                        Rejection.LEASE_EXPIRED, "the version may have left its pack since the lookup");
             }
         }
         return decision;
