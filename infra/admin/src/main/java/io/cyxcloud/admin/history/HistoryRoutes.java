@@ -251,7 +251,8 @@ public final class HistoryRoutes {
                         caller.requestOrigin(request.bucket()),
                         metadata.history().endsMs(),
                         request.printSteps());
-        PointInTimeRestore restore = plan.open(metadata, bucket); // Rejects an expired time.
+        // Rejects an expired time.
+        PointInTimeRestore restore = plan.open(metadata, bucket, RestoreJob.quotas(cluster, bucket));
         String subject =
                 "%s/%s to %s"
                         .formatted(

@@ -4,20 +4,26 @@ import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.bucket.S3Permissions;
 import io.cyxcloud.admin.history.HistoryApi.RestoreResult;
+import io.cyxcloud.admin.identity.UserRegistry;
 import io.cyxcloud.admin.job.Jobs;
+import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.jobs.engine.JobRun;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.engine.JobWork;
 import io.cyxcloud.jobs.snapshot.RestorePlan;
 import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.restore.PointInTimeRestore;
 import io.cyxcloud.placement.restore.RestoreStep;
 import io.cyxcloud.placement.restore.core.ListingDiff;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
+import io.cyxcloud.s3.quota.QuotaEnforcer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +34,7 @@ import java.util.stream.Stream;
 
 /**
  * Restores a time or a snapshot page by page, or previews that. It changes only the keys that its
- * caller's current S3 permissions allow, and reports the others.
+ * caller's current S3 permissions and the quotas allow, and reports the others.
  */
 public final class RestoreJob {
     private static final int PREVIEW_LISTED_MAX = 500;
@@ -74,7 +80,7 @@ public final class RestoreJob {
         RestorePlan plan = run.parameters(RestorePlan.class);
         var job =
                 new RestoreJob(
-                        plan.open(run.metadata(), run.bucket()),
+                        plan.open(run.metadata(), run.bucket(), quotas(cluster, run.bucket())),
                         plan,
                         permissionsOf(cluster, run),
                         JobStore.cursor(run.job(), RestoreResult.class)
@@ -99,6 +105,22 @@ public final class RestoreJob {
                 return job.at;
             }
         };
+    }
+
+    /** Reads the owner's quota, because a worker may not follow the users' events. */
+    static QuotaEnforcer quotas(AdminCluster cluster, BucketRow bucket)
+            throws IOException, InterruptedException {
+        List<UserRow> users =
+                bucket.owner().equals(RootCredentials.OWNER_ID)
+                        ? List.of()
+                        : UserRegistry.of(cluster).users();
+        return QuotaEnforcer.ofOwner(
+                cluster.metadata(),
+                users.stream()
+                        .filter(user -> user.ownerId().equals(bucket.owner()))
+                        .map(UserRow::quota)
+                        .findFirst()
+                        .orElse(Quota.NONE));
     }
 
     private static Supplier<S3Permissions> permissionsOf(AdminCluster cluster, JobRun run)

@@ -26,8 +26,10 @@ import io.cyxcloud.placement.api.query.ListedObject;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.placement.restore.RestoreStep.Outcome;
 import io.cyxcloud.placement.restore.core.KeyChange;
 import io.cyxcloud.placement.restore.core.ListingDiff;
@@ -73,6 +75,12 @@ public final class PointInTimeRestore {
                 @Nullable ObjectRow current);
     }
 
+    /** Admits the versions that a restore creates. Called concurrently. */
+    public interface Quotas {
+        /** Counts a write against the quotas, or returns why it would exceed one. */
+        Optional<String> reserve(StoredSize additional);
+    }
+
     private final Metadata metadata;
     private final BucketId bucket;
     private final Point point;
@@ -80,6 +88,7 @@ public final class PointInTimeRestore {
     private final long leaseEndMs;
     private final RequestOrigin origin;
     private final Supplier<UUID> ids;
+    private final Quotas quotas;
 
     /**
      * Prepares a restore.
@@ -96,7 +105,8 @@ public final class PointInTimeRestore {
             Point point,
             List<Long> startMs,
             RequestOrigin origin,
-            Supplier<UUID> ids) {
+            Supplier<UUID> ids,
+            Quotas quotas) {
         this.metadata = metadata.pinnedTo(bucket);
         this.bucket = bucket.bucket();
         this.point = point;
@@ -105,6 +115,7 @@ public final class PointInTimeRestore {
                 point.snapshot() == null ? leaseEndMs(metadata, bucket, point.timeMs()) : 0;
         this.origin = origin;
         this.ids = ids;
+        this.quotas = quotas;
     }
 
     private static long leaseEndMs(Metadata metadata, BucketRow bucket, long timeMs) {
@@ -138,16 +149,18 @@ public final class PointInTimeRestore {
      * @param dryRun whether to only report the changes
      */
     public List<RestoreStep> undo(List<KeyChange> changes, Guard guard, boolean dryRun) {
+        boolean hasSnapshots =
+                new Clones(metadata).of(bucket).stream().anyMatch(one -> one.id().isSnapshot());
         return changes.stream()
                 .gather(
                         Gatherers.mapConcurrent(
                                 KEYS_IN_FLIGHT_MAX,
-                                change -> Optional.ofNullable(undoKey(change, guard, dryRun))))
+                                change -> Optional.ofNullable(undoKey(change, guard, hasSnapshots, dryRun))))
                 .flatMap(Optional::stream)
                 .toList();
     }
 
-    private @Nullable RestoreStep undoKey(KeyChange change, Guard guard, boolean dryRun) {
+    private @Nullable RestoreStep undoKey(KeyChange change, Guard guard, boolean hasSnapshots, boolean dryRun) {
         String key = change.key();
         FoundVersion found = point.find(metadata, bucket, key);
         ObjectRow past = found.row();
@@ -162,7 +175,8 @@ public final class PointInTimeRestore {
             return impossible(change, "its earlier version is not in the history");
         }
         ListedObject listed = change.after();
-        ObjectRow current = listed == null ? null : metadata.find(bucket, key, null).row();
+        FoundVersion now = listed == null ? null : metadata.find(bucket, key, null);
+        ObjectRow current = now == null ? null : now.row();
         if (past != null
                 && current != null
                 && isEquivalent(key, past.version(), annotations, current)) {
@@ -178,9 +192,31 @@ public final class PointInTimeRestore {
         if ((listed != null && current == null) || metadata.hasChangedSince(bucket, key, startMs)) {
             return overtaken(change);
         }
+        if (past != null) {
+            boolean keepsCurrent = hasSnapshots || (now != null && now.versioned());
+            Optional<String> excess =
+                    quotas.reserve(growth(past, annotations, keepsCurrent ? null : current));
+            if (excess.isPresent()) {
+                return impossible(change, excess.get());
+            }
+        }
         return dryRun
                 ? RestoreStep.of(change, Outcome.PLANNED, "")
                 : apply(change, found, annotations, current == null ? null : current.revisionTag());
+    }
+
+    /**
+     * Returns what a restored version adds to its bucket. The object that it replaces is deducted,
+     * or a bucket that is more than half full could not be restored.
+     */
+    private static StoredSize growth(
+            ObjectRow past, List<Annotation> annotations, @Nullable ObjectRow replaced) {
+        long sizeBytes =
+                past.version().sizeBytes()
+                        + annotations.stream().mapToLong(Annotation::sizeBytes).sum();
+        return replaced == null
+                ? new StoredSize(1, sizeBytes)
+                : new StoredSize(0, sizeBytes - replaced.version().sizeBytes());
     }
 
     /** Returns whether the current object already has everything that a restore brings back. */

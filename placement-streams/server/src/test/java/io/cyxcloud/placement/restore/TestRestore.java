@@ -6,6 +6,7 @@ import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.restore.core.ListingDiff;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 
@@ -25,7 +26,8 @@ public final class TestRestore {
                 to,
                 metadata.history().endsMs(),
                 RequestOrigin.system("restore", bucket.name()),
-                ids);
+                ids,
+                _ -> Optional.empty());
     }
 
     /** Runs a restore of all keys. A second call repeats it, as after a crash. */

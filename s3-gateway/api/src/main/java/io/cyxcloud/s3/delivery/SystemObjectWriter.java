@@ -11,11 +11,14 @@ import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.ingest.api.BodySource;
+import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.s3.body.DigestingSource;
+import io.cyxcloud.s3.body.RequestBody;
 import io.cyxcloud.s3.body.Upload;
 import io.cyxcloud.s3.object.ObjectBodies;
 import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
+import io.cyxcloud.s3.quota.QuotaEnforcer;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.DefaultStorageClasses;
 import io.cyxcloud.s3.request.ReadThrough;
@@ -32,15 +35,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SystemObjectWriter {
     private final Backend backend;
+    private final QuotaEnforcer quotas;
     private final String task;
     private final @Nullable Acl acl;
 
     /** Creates a writer whose objects are private to the bucket owner. */
     public SystemObjectWriter(Backend backend, String task) {
-        this(backend, task, null);
+        this(backend, new QuotaEnforcer(backend.metadata(), backend.credentials()), task, null);
     }
 
-    private SystemObjectWriter(Backend backend, String task, @Nullable Acl acl) {
+    private SystemObjectWriter(Backend backend, QuotaEnforcer quotas, String task, @Nullable Acl acl) {
+        this.quotas = quotas;
         this.task = task;
         this.backend = backend;
         this.acl = acl;
@@ -48,7 +53,7 @@ public final class SystemObjectWriter {
 
     /** Returns a copy that applies this ACL. Null means private to the bucket owner. */
     public SystemObjectWriter withAcl(@Nullable Acl list) {
-        return new SystemObjectWriter(backend, task, list);
+        return new SystemObjectWriter(backend, quotas, task, list);
     }
 
     /** Returns the target bucket, or null if it no longer exists or has a different owner. */
@@ -62,7 +67,7 @@ public final class SystemObjectWriter {
     /**
      * Writes an object.
      *
-     * @param lengthBytes the body length, or {@link io.cyxcloud.s3.body.RequestBody#UNKNOWN_LENGTH}
+     * @param lengthBytes the body length, or {@link RequestBody#UNKNOWN_LENGTH}
      *     to read until the end
      * @throws io.cyxcloud.s3.protocol.core.S3Exception if the write is rejected
      */
@@ -74,6 +79,8 @@ public final class SystemObjectWriter {
             long lengthBytes,
             WriteCondition condition)
             throws IOException {
+        boolean isKnown = lengthBytes != RequestBody.UNKNOWN_LENGTH;
+        quotas.reserve(target, new StoredSize(1, isKnown ? lengthBytes : 0));
         Map<String, String> headers = Map.of("content-type", contentType);
         String storageClass = DefaultStorageClasses.read(backend.metadata(), target.name());
         ObjectAttributes attributes =
@@ -90,6 +97,9 @@ public final class SystemObjectWriter {
                                 .bind(backend.classes().storedAs(storageClass), target.location()),
                         digesting,
                         lengthBytes);
+        if (!isKnown) {
+            quotas.reserve(target, new StoredSize(0, stored.lengthBytes()));
+        }
         Upload.Digests digests = digesting.digests();
         ObjectVersion version =
                 new ObjectVersion(

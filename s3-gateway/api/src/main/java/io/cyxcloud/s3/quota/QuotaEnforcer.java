@@ -13,9 +13,14 @@ import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.client.QuotaDocument;
 import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.cache.BucketCache;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 
 /**
  * Enforces bucket and owner storage quotas. Usage is reloaded after {@link BucketCache#TTL}; until
@@ -25,7 +30,7 @@ public final class QuotaEnforcer {
     private static final int BUCKETS_MAX = 10_000;
 
     private final Metadata metadata;
-    private final Credentials credentials;
+    private final Function<String, Quota> ownerQuotas;
     private final BucketCache<QuotaHeadroom> byBucket = new BucketCache<>(BUCKETS_MAX);
     private final AsyncCache<String, QuotaHeadroom> byOwner;
 
@@ -34,6 +39,10 @@ public final class QuotaEnforcer {
     }
 
     QuotaEnforcer(Metadata metadata, Credentials credentials, Ticker ticker) {
+        this(metadata, ticker, credentials::quota);
+    }
+
+    private QuotaEnforcer(Metadata metadata, Ticker ticker, Function<String, Quota> ownerQuotas) {
         this.byOwner =
                 Caffeine.newBuilder()
                         .maximumSize(IdentityLimits.USERS_MAX)
@@ -42,7 +51,12 @@ public final class QuotaEnforcer {
                         .executor(Runnable::run)
                         .buildAsync();
         this.metadata = metadata;
-        this.credentials = credentials;
+        this.ownerQuotas = ownerQuotas;
+    }
+
+    /** Returns an enforcer for the buckets of one owner, who has this quota. */
+    public static QuotaEnforcer ofOwner(Metadata metadata, Quota quota) {
+        return new QuotaEnforcer(metadata, Ticker.systemTicker(), _ -> quota);
     }
 
     /**
@@ -55,9 +69,22 @@ public final class QuotaEnforcer {
         reserveForOwner(bucket.owner(), additional);
     }
 
+    /** Like {@link #reserve}, but returns why the write would exceed a quota. */
+    public Optional<String> tryReserve(BucketRow bucket, StoredSize additional) {
+        try {
+            reserve(bucket, additional);
+            return Optional.empty();
+        } catch (S3Exception e) {
+            if (e.error() != S3Error.QUOTA_EXCEEDED) {
+                throw e;
+            }
+            return Optional.of(Objects.requireNonNull(e.getMessage()));
+        }
+    }
+
     /** Like {@link #reserve}, for a bucket that does not exist yet. */
     public void reserveForOwner(String owner, StoredSize additional) {
-        Quota ownerQuota = credentials.quota(owner);
+        Quota ownerQuota = ownerQuotas.apply(owner);
         if (ownerQuota.limitsStorage()) {
             ownerHeadroom(owner, ownerQuota).reserve(additional);
         }

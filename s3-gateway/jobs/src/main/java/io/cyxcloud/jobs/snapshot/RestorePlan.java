@@ -9,6 +9,7 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.restore.Point;
 import io.cyxcloud.placement.restore.PointInTimeRestore;
+import io.cyxcloud.s3.quota.QuotaEnforcer;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,14 @@ public record RestorePlan(
     }
 
     /** Prepares the restore, and throws as its constructor does. */
-    public PointInTimeRestore open(Metadata metadata, BucketRow bucket) {
-        return new PointInTimeRestore(metadata, bucket, to, startMs, origin, UUID::randomUUID);
+    public PointInTimeRestore open(Metadata metadata, BucketRow bucket, QuotaEnforcer quotas) {
+        return new PointInTimeRestore(
+                metadata,
+                bucket,
+                to,
+                startMs,
+                origin,
+                UUID::randomUUID,
+                additional -> quotas.tryReserve(bucket, additional));
     }
 }
