@@ -1,17 +1,13 @@
 -- Example queries for the tables that the projection role maintains. \d+ TABLE in psql describes the columns.
 
--- Storage by bucket: all versions, and current objects.
-select b.name as bucket,
-       coalesce(u.name, b.owner_id) as owner,
-       count(*) as versions,
-       pg_size_pretty(sum(o.size_bytes)) as bytes,
-       count(*) filter (where c.object_id is not null) as current_objects
-from objects o
-join buckets b using (bucket_id)
-left join users u on u.owner_id = b.owner_id
-left join current_objects c on c.object_id = o.object_id and c.sequence = o.sequence
-group by 1, 2
-order by sum(o.size_bytes) desc;
+-- Storage by bucket, as quotas and usage statements count it.
+select s.name as bucket,
+       coalesce(u.name, s.owner_id) as owner,
+       s.object_count as versions,
+       pg_size_pretty(s.size_bytes) as bytes
+from bucket_sizes s
+left join users u using (owner_id)
+order by s.size_bytes desc;
 
 -- Largest top-level prefixes of each bucket.
 select b.name as bucket, split_part(o.key, '/', 1) as folder, count(*) as objects, sum(o.size_bytes) as bytes

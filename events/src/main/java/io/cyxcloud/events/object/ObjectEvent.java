@@ -325,6 +325,16 @@ public sealed interface ObjectEvent {
      */
     record CloneChanged(BucketId bucket, Clone after) implements ObjectEvent {}
 
+    /**
+     * What counts for a bucket besides its own versions changed in this partition: the objects that
+     * it inherits as a fork, and the deleted versions that its snapshots keep.
+     *
+     * @param objectCount the new number of inherited objects
+     * @param sizeBytes the new size of the inherited objects and the kept versions
+     */
+    record SharedSizeChanged(BucketId bucket, int partition, long objectCount, long sizeBytes)
+            implements ObjectEvent {}
+
     /** A key no longer follows the source of its bucket's migration. */
     record KeyClaimed(BucketId bucket, String key, RequestOrigin origin) implements OfKey {}
 

@@ -37,6 +37,7 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ReplicationRecorded;
+import io.cyxcloud.events.object.ObjectEvent.SharedSizeChanged;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
@@ -81,6 +82,7 @@ public final class Compaction {
         UPLOAD,
         UPLOAD_END,
         PART,
+        SHARED_SIZE,
         SHARD,
         RETIREMENT,
         PLACEMENT,
@@ -208,6 +210,10 @@ public final class Compaction {
                             slot(Kind.UPLOAD_END, e.upload(), 0));
             case UploadCompleted e -> Effect.deletes(slot(Kind.UPLOAD_END, e.upload(), 0));
             case UploadAborted e -> Effect.deletes(slot(Kind.UPLOAD_END, e.upload(), 0));
+            case SharedSizeChanged e -> {
+                byte[] own = slot(Kind.SHARED_SIZE, RecordKeys.bytes(bucket.value()), 0);
+                yield e.objectCount() == 0 && e.sizeBytes() == 0 ? Effect.deletes(own) : Effect.sets(own);
+            }
             // The archive has no data keys, and bucket events have the state of buckets.
             case KeysRewrapped _,
                     ObjectPurged _,

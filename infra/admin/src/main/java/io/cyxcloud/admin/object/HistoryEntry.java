@@ -31,6 +31,7 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ReplicationRecorded;
+import io.cyxcloud.events.object.ObjectEvent.SharedSizeChanged;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
@@ -161,6 +162,7 @@ record HistoryEntry(
             case BucketFenced _,
                     BucketUnfenced _,
                     CloneChanged _,
+                    SharedSizeChanged _,
                     KeyClaimed _,
                     ReplicationRecorded _,
                     BucketRulesApplied _ ->

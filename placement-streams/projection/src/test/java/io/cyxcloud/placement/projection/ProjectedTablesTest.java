@@ -303,6 +303,28 @@ class ProjectedTablesTest {
      * Each chunk has its only shard in one datacenter, and only three of them hold committed data.
      */
     @Test
+    void bucketSizesAddVersionsAnnotationsPartsAndSharedSizes() throws SQLException {
+        try (TestSchema schema = new TestSchema(LocalPostgres.jdbcUrl(port))) {
+            var _ =
+                    schema.query(
+                            """
+                            with b as (insert into buckets (bucket_id, name) values (md5('b')::uuid, 'b')),
+                            s as (insert into shared_sizes values (md5('b')::uuid, 0, 2, 1000)),
+                            u as (insert into uploads (upload_id, bucket_id) values (md5('u')::uuid, md5('b')::uuid)),
+                            p as (insert into upload_parts (upload_id, part_number, size_bytes)
+                                values (md5('u')::uuid, 1, 100))
+                            insert into objects (object_id, sequence, bucket_id, key, version_id, delete_marker,
+                                size_bytes, annotation_bytes)
+                            select md5(id)::uuid, 0, md5(id)::uuid, 'k', 'null', false, 10, 1
+                            from (values ('b'), ('retained')) ids (id)
+                            returning key
+                            """);
+            assertThat(schema.query("select object_count || ' ' || size_bytes from bucket_sizes"))
+                    .containsExactly("3 1111");
+        }
+    }
+
+    @Test
     void exampleQueriesCountOnlyCommittedChunks() throws SQLException, IOException {
         try (TestSchema schema = new TestSchema(LocalPostgres.jdbcUrl(port))) {
             var _ =

@@ -23,6 +23,7 @@ import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectEvent.SharedSizeChanged;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent.RepairFailed;
 import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
@@ -125,6 +126,11 @@ final class RandomLog {
             }
         }
         placement.events(0).forEach(event -> add(Topics.OBJECT_EVENTS, 0, event));
+        for (int i = 0; i < 30; i++) {
+            BucketId bucket = new BucketId(Given.id(random.nextInt(9)));
+            long size = i % 3; // The last one leaves a row.
+            add(Topics.OBJECT_EVENTS, 0, new SharedSizeChanged(bucket, 0, size, size * i));
+        }
     }
 
     private void chunk() {

@@ -10,18 +10,23 @@ import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.CloneChanged;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CloneState;
 import io.cyxcloud.events.value.CloneStep;
+import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.object.core.CloneDecider;
 import io.cyxcloud.placement.object.core.ObjectDecider;
+import io.cyxcloud.placement.object.core.ObjectFold;
 import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.runtime.core.Decision;
 import io.cyxcloud.placement.store.Rows;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Decides and applies a command together with its consequences for snapshots and forks. A bucket
@@ -80,15 +85,31 @@ record CloneCommands(Rows rows, ObjectTables tables) {
             sharing(effects).retain(write, before, events);
         }
         effects.apply(command, before, events);
+        if (command instanceof ForKey write && !clones.of(write.bucket()).clones().isEmpty()) {
+            Set<VersionId> deleted = before.objectsMissingFrom(ObjectFold.apply(before, events));
+            if (!deleted.isEmpty()) {
+                sharing(effects).charge(write.bucket(), write.key(), deleted);
+            }
+        }
         ObjectEvent first = events.isEmpty() ? null : events.getFirst();
         switch (command) {
-            case CreateClone create when first instanceof CloneChanged changed ->
-                    clones.add(
-                            changed.after(),
-                            Objects.requireNonNullElse(create.snapshot(), create.bucket()),
-                            effects.at().timeMs());
-            case ChangeClone _ when first instanceof CloneChanged changed ->
-                    clones.update(changed.after());
+            case CreateClone create when first instanceof CloneChanged changed -> {
+                clones.add(
+                        changed.after(),
+                        Objects.requireNonNullElse(create.snapshot(), create.bucket()),
+                        effects.at().timeMs());
+                if (!create.id().isSnapshot()) {
+                    effects.addSharedSize(create.id(), tables.sizes().of(create.id()));
+                }
+            }
+            case ChangeClone change when first instanceof CloneChanged changed -> {
+                // Only a fork that never got its bucket still inherits objects.
+                StoredSize shared = tables.sizes().shared(change.id());
+                if (changed.after().state() == CloneState.DROPPED && shared.objectCount() > 0) {
+                    effects.addSharedSize(change.id(), StoredSize.NONE.minus(shared));
+                }
+                clones.update(changed.after());
+            }
             case ChangeClone change when change.step() == CloneStep.SWEEP ->
                     Optional.ofNullable(clones.of(change.bucket()).find(change.id()))
                             .ifPresent(clone ->

@@ -157,7 +157,7 @@ final class ClonePurge {
             var removed = new StoredSize(-1, -object.sizeBytes());
             clones.readers(entry)
                     .forEach(snapshot -> tables.sizes().add(snapshot.id(), removed, removed));
-            clones.write(entry, entry.with(null));
+            sharing.write(entry, entry.with(null));
             named.add(object.id());
         }
         CommandEffects effects = sharing.effects();

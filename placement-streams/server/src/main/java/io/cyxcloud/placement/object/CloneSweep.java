@@ -12,6 +12,7 @@ import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.utils.Bytes;
@@ -65,7 +66,8 @@ record CloneSweep(Rows rows, ObjectTables tables) {
             } else {
                 Entry entry = Entry.of(at, row.getValue());
                 if (entry.sequence() >= clone.sequence()) {
-                    sharing.settle(entry);
+                    // Settling an earlier entry may have moved its charge to this one.
+                    sharing.settle(Entry.of(at, Objects.requireNonNull(rows.findBytes(at))));
                 }
             }
             if (isFull(sharing) || (page.size() == ROWS_MAX && at.equals(page.lastKey()))) {

@@ -120,7 +120,10 @@ final class CloneTables {
         if (clone.state() == CloneState.DROPPED) {
             rows.drop(ObjectKeys.ofBucket('B', clone.id()));
             rows.drop(ObjectKeys.ofBucket('D', clone.id()));
-            rows.drop(ObjectKeys.storedSize(clone.id()));
+            // Otherwise the sweep of the fork's own snapshots has yet to deduct what they kept.
+            if (sizes.shared(clone.id()).equals(StoredSize.NONE)) {
+                rows.drop(ObjectKeys.storedSize(clone.id()));
+            }
         }
     }
 
@@ -206,13 +209,13 @@ final class CloneTables {
         return readers(new Entry(source, key, Long.MAX_VALUE, null));
     }
 
+    /** Returns whether the source still has the version that an object was retained from. */
+    boolean hasOrigin(BucketId source, String key, RetainedRow object) {
+        return versions.exists(source, key, object.origin());
+    }
+
     /** Replaces an entry, or removes it if {@code after} is null. */
     void write(Entry before, @Nullable Entry after) {
-        sizes.add(
-                before.source(),
-                new StoredSize(
-                        0, (after == null ? 0 : after.chargedBytes()) - before.chargedBytes()),
-                StoredSize.NONE);
         if (after == null) {
             rows.drop(before.rowKey());
         } else if (after.object() == null) {

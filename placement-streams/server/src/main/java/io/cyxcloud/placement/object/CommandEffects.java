@@ -9,10 +9,12 @@ import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
 import io.cyxcloud.events.object.ObjectEvent.KeyClaimed;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.object.ObjectEvent.SharedSizeChanged;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.object.core.ObjectFold;
 import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.object.core.StreamReferences;
@@ -47,6 +49,15 @@ final class CommandEffects {
 
     List<StreamEvent> streamEvents() {
         return streamEvents;
+    }
+
+    /** Publishes a change of a bucket's size that no event of its own versions describes. */
+    void addSharedSize(BucketId bucket, StoredSize change) {
+        if (!change.equals(StoredSize.NONE)) {
+            StoredSize size = tables.sizes().shared(bucket).plus(change);
+            tables.sizes().putShared(bucket, size);
+            events.add(new SharedSizeChanged(bucket, position.partition(), size.objectCount(), size.sizeBytes()));
+        }
     }
 
     /** Applies events to the state that they were decided on. */

@@ -23,8 +23,11 @@ import io.cyxcloud.placement.object.core.SharedObjects;
 import io.cyxcloud.placement.row.CloneBaseRow;
 import io.cyxcloud.placement.row.ClonesRow;
 import io.cyxcloud.placement.row.RetainedRow;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps a bucket and its clones apart when one of them changes a key. For one command. */
 record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects) {
@@ -44,6 +47,7 @@ record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects
         commit(fork, key, object.row(), object);
         StoredSize countedTwice = StoredSize.NONE.minus(StoredSizes.ofObject(object.row()));
         sizes.add(fork, countedTwice, countedTwice);
+        effects.addSharedSize(fork, countedTwice);
         clones.override(fork, key);
         Entry entry = clones.entryAt(base.source(), key, base.sequence());
         if (entry != null) {
@@ -74,20 +78,19 @@ record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects
                                         && changed.version().equals(row.id()))) {
             return;
         }
-        List<Clone> readers = clones.readersOfCurrent(source, key);
-        if (!readers.isEmpty()) {
+        if (!clones.readersOfCurrent(source, key).isEmpty()) {
             var entry = new Entry(source, key, all.lastSequence(), null);
-            clones.write(entry, row == null ? entry : entry.with(share(entry, readers)));
+            write(entry, row == null ? entry : entry.with(share(entry)));
         } else if (next == null) {
             // Otherwise each temporary key would leave a row for as long as a clone exists.
             Entry last = clones.entryBefore(source, key, Long.MAX_VALUE);
             if (last != null && last.object() == null) {
-                clones.write(last, null);
+                write(last, null);
             }
         }
     }
 
-    private RetainedRow share(Entry entry, List<Clone> readers) {
+    private RetainedRow share(Entry entry) {
         Located object = Objects.requireNonNull(clones.current(entry.source(), entry.key()));
         ObjectRow row = object.row();
         BucketId hidden = entry.source().retained();
@@ -98,7 +101,7 @@ record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects
                 SharedObjects.renamed(row, id, entry.sequence(), effects.at().timeMs()),
                 object);
         return new RetainedRow(
-                id, object.stored(), row.name(), row.version().sizeBytes(), hasSnapshot(readers));
+                id, object.stored(), row.name(), row.version().sizeBytes(), false);
     }
 
     private void commit(BucketId bucket, String key, ObjectRow row, Located original) {
@@ -117,7 +120,7 @@ record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects
         List<Clone> readers = clones.readers(entry);
         RetainedRow object = entry.object();
         if (readers.isEmpty()) {
-            clones.write(entry, null);
+            write(entry, null);
             if (object != null) {
                 BucketId hidden = entry.source().retained();
                 effects.applyDerived(
@@ -134,9 +137,41 @@ record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects
                                         RequestOrigin.CLONES)),
                         effects.at().timeMs());
             }
-        } else if (object != null && object.charged() && !hasSnapshot(readers)) {
-            clones.write(entry, entry.with(object.uncharged()));
         }
+        if (object != null && object.charged() && !hasSnapshot(readers)) {
+            charge(entry.source(), entry.key(), Set.of(object.origin().id()));
+        }
+    }
+
+    /**
+     * Makes each of some versions count once if the source has deleted it and a snapshot keeps it.
+     * A version has several entries if its attributes changed between the snapshots.
+     */
+    void charge(BucketId source, String key, Set<VersionId> versions) {
+        Set<VersionId> charged = new HashSet<>();
+        for (Entry entry : clones.entries(source, key)) {
+            RetainedRow object = entry.object();
+            if (object != null && versions.contains(object.origin().id())) {
+                boolean counts =
+                        !charged.contains(object.origin().id())
+                                && !clones.hasOrigin(source, key, object)
+                                && hasSnapshot(clones.readers(entry));
+                if (counts) {
+                    charged.add(object.origin().id());
+                }
+                if (counts != object.charged()) {
+                    write(entry, entry.with(object.withCharged(counts)));
+                }
+            }
+        }
+    }
+
+    /** Replaces an entry, or removes it if {@code after} is null, and updates the source's size. */
+    void write(Entry before, @Nullable Entry after) {
+        var change = new StoredSize(0, (after == null ? 0 : after.chargedBytes()) - before.chargedBytes());
+        sizes.add(before.source(), change, StoredSize.NONE);
+        effects.addSharedSize(before.source(), change);
+        clones.write(before, after);
     }
 
     private static boolean hasSnapshot(List<Clone> readers) {

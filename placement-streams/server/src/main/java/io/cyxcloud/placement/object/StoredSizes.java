@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.object;
 
+import io.cyxcloud.events.object.ObjectEvent.SharedSizeChanged;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.api.query.StoredSize;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredSizes {
     private static final int SIZE_BYTES = 2 * Long.BYTES;
+    private static final int SHARED_OFFSET = 2 * SIZE_BYTES;
+    private static final int ROW_BYTES = 3 * SIZE_BYTES;
 
     private final Rows rows;
 
@@ -41,16 +44,27 @@ final class StoredSizes {
             return;
         }
         ByteBuffer known = row(bucket);
-        ByteBuffer next = ByteBuffer.allocate(2 * SIZE_BYTES);
+        ByteBuffer next = ByteBuffer.allocate(ROW_BYTES);
         for (StoredSize size : List.of(read(known).plus(change), read(known).plus(ofCurrent))) {
             next.putLong(size.objectCount()).putLong(size.sizeBytes());
         }
+        rows.putBytes(ObjectKeys.storedSize(bucket), next.put(known).array());
+    }
+
+    /** Returns the part of the size that has no rows in the bucket; see {@link SharedSizeChanged}. */
+    StoredSize shared(BucketId bucket) {
+        return read(row(bucket).position(SHARED_OFFSET));
+    }
+
+    void putShared(BucketId bucket, StoredSize size) {
+        ByteBuffer next = ByteBuffer.allocate(ROW_BYTES).put(row(bucket)).position(SHARED_OFFSET);
+        next.putLong(size.objectCount()).putLong(size.sizeBytes());
         rows.putBytes(ObjectKeys.storedSize(bucket), next.array());
     }
 
     private ByteBuffer row(BucketId bucket) {
         byte[] row = rows.findBytes(ObjectKeys.storedSize(bucket));
-        return ByteBuffer.wrap(row == null ? new byte[2 * SIZE_BYTES] : row);
+        return ByteBuffer.wrap(row == null ? new byte[ROW_BYTES] : row);
     }
 
     private static StoredSize read(ByteBuffer row) {

@@ -15,8 +15,7 @@ import io.cyxcloud.events.value.VersionName.ExactVersion;
  */
 public record RetainedRow(
         VersionId id, ExactVersion origin, VersionName name, long sizeBytes, boolean charged) {
-    /** Returns this row once only forks read it. */
-    public RetainedRow uncharged() {
-        return new RetainedRow(id, origin, name, sizeBytes, false);
+    public RetainedRow withCharged(boolean value) {
+        return new RetainedRow(id, origin, name, sizeBytes, value);
     }
 }

@@ -31,6 +31,7 @@ import io.cyxcloud.placement.object.core.CloneDecider;
 import io.cyxcloud.placement.restore.Point;
 import io.cyxcloud.placement.restore.TestRestore;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -144,6 +145,26 @@ final class CloneLifetimeTest {
         collect();
         assertThat(clones.exclusiveBytes(at.bucket)).isEqualTo(Map.of(second, 400L));
         assertThat(at.metadata.size(List.of(at.bucket))).isEqualTo(new StoredSize(1, 800));
+    }
+
+    @Test
+    void aVersionCountsOnceHoweverManySnapshotsHaveIt() {
+        at.put("k", at.streamed(), 0);
+        List<BucketId> snapshots = new ArrayList<>();
+        for (String name : List.of("a", "b", "c")) {
+            snapshots.add(clones.snapshot(at.bucket, name));
+            at.metadata.execute(
+                    new TagObject(at.command(), at.bucket, "k", null, Map.of("t", name), at.nowMs));
+        }
+        assertThat(at.metadata.size(List.of(at.bucket))).isEqualTo(new StoredSize(1, 400));
+
+        at.delete("k");
+        for (BucketId snapshot : snapshots) {
+            assertThat(at.metadata.size(List.of(at.bucket))).isEqualTo(new StoredSize(0, 400));
+            clones.drop(at.bucket, snapshot);
+            collect();
+        }
+        assertThat(at.metadata.size(List.of(at.bucket))).isEqualTo(StoredSize.NONE);
     }
 
     @Test

@@ -18,7 +18,11 @@ import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
+import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
+import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.object.ObjectEvent.SharedSizeChanged;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
@@ -340,6 +344,30 @@ final class CloneModelTest {
         Set<StreamId> kept = new HashSet<>(written);
         kept.removeAll(at.sweep());
         assertThat(kept).as("seed %d", seed).isEqualTo(reachable());
+        members(false).forEach(this::assertSize);
+    }
+
+    /** Quotas read the size, and usage statements and SQL add up the events. */
+    private void assertSize(BucketId bucket) {
+        Map<Integer, Long> shared = new HashMap<>();
+        Map<VersionId, Long> committed = new HashMap<>();
+        Map<VersionId, Long> annotations = new HashMap<>();
+        for (ObjectEvent event : at.events) {
+            switch (event.bucket().equals(bucket) ? event : null) {
+                case SharedSizeChanged e -> shared.put(e.partition(), e.sizeBytes());
+                case ObjectCommitted e -> committed.put(e.version().id(), e.version().sizeBytes());
+                case AnnotationsChanged e -> annotations.put(e.version(), e.totalBytes());
+                case null, default -> {}
+            }
+        }
+        long sizeBytes = shared.values().stream().mapToLong(Long::longValue).sum();
+        for (ListedVersion one : versions(bucket)) {
+            ObjectRow row = at.metadata.find(bucket, one.key(), one.name()).row();
+            if (row != null) {
+                sizeBytes += committed.getOrDefault(row.id(), 0L) + annotations.getOrDefault(row.id(), 0L);
+            }
+        }
+        assertThat(at.metadata.size(List.of(bucket)).sizeBytes()).as("seed %d", seed).isEqualTo(sizeBytes);
     }
 
     /** Compares every member with the model, and returns the streams that they refer to. */

@@ -6,6 +6,7 @@ import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
+import io.cyxcloud.events.object.ObjectEvent.SharedSizeChanged;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.topic.RecordKeys;
@@ -13,10 +14,11 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.events.value.UploadId;
 import java.nio.ByteBuffer;
+import java.util.UUID;
 
 /**
- * Tracks the bytes stored in each bucket: all object versions, their annotations and the parts of
- * unfinished uploads. Not thread-safe.
+ * Tracks the bytes stored in each bucket: all object versions, their annotations, the parts of
+ * unfinished uploads and its shared size. That is what its quota counts. Not thread-safe.
  */
 final class BucketStorageFold {
     private static final int KEY_BYTES = 25;
@@ -36,6 +38,9 @@ final class BucketStorageFold {
     /** Maps an object and sequence to the size of the version's annotations. */
     private static final byte ANNOTATIONS = 5;
 
+    /** Maps a bucket and a partition to its shared size. */
+    private static final byte SHARED = 6;
+
     private final SizeStore sizes;
     private final UsageMeter<BucketId> meter;
 
@@ -45,7 +50,8 @@ final class BucketStorageFold {
     }
 
     void apply(ObjectEvent event, long atMs) {
-        if (event.bucket().equals(SystemBucket.ID)) {
+        // A retained object counts through the shared size of the buckets that need it.
+        if (event.bucket().equals(SystemBucket.ID) || event.bucket().isRetained()) {
             return;
         }
         switch (event) {
@@ -74,9 +80,9 @@ final class BucketStorageFold {
                 }
             }
             case PartCommitted(var bucket, _, var upload, var part, _) -> {
-                byte[] max = row(PART_NUMBER_MAX, bytes(upload), 0);
+                byte[] max = row(PART_NUMBER_MAX, bytes(upload.value()), 0);
                 sizes.put(max, Math.max(sizes.get(max), part.number()));
-                setSize(bucket, row(PART, bytes(upload), part.number()), part.sizeBytes(), atMs);
+                setSize(bucket, row(PART, bytes(upload.value()), part.number()), part.sizeBytes(), atMs);
             }
             case AnnotationsChanged changed -> {
                 byte[] object = RecordKeys.ofObject(changed.bucket(), changed.key());
@@ -85,6 +91,8 @@ final class BucketStorageFold {
             }
             case UploadCompleted completed -> end(completed.bucket(), completed.upload(), atMs);
             case UploadAborted aborted -> end(aborted.bucket(), aborted.upload(), atMs);
+            case SharedSizeChanged(var bucket, int partition, _, long sizeBytes) ->
+                    setSize(bucket, row(SHARED, bytes(bucket.value()), partition), sizeBytes, atMs);
             default -> {} // Other events do not change the stored bytes.
         }
     }
@@ -107,21 +115,21 @@ final class BucketStorageFold {
     }
 
     private void end(BucketId bucket, UploadId upload, long atMs) {
-        byte[] max = row(PART_NUMBER_MAX, bytes(upload), 0);
+        byte[] max = row(PART_NUMBER_MAX, bytes(upload.value()), 0);
         for (long number = sizes.get(max); number > 0; number--) {
-            setSize(bucket, row(PART, bytes(upload), number), 0, atMs);
+            setSize(bucket, row(PART, bytes(upload.value()), number), 0, atMs);
         }
         sizes.put(max, 0);
     }
 
     private void setSize(BucketId bucket, byte[] row, long size, long atMs) {
-        meter.addStored(bucket.visible(), atMs, sizes.replace(row, size));
+        meter.addStored(bucket, atMs, sizes.replace(row, size));
     }
 
-    private static byte[] bytes(UploadId upload) {
+    private static byte[] bytes(UUID id) {
         return ByteBuffer.allocate(16)
-                .putLong(upload.value().getMostSignificantBits())
-                .putLong(upload.value().getLeastSignificantBits())
+                .putLong(id.getMostSignificantBits())
+                .putLong(id.getLeastSignificantBits())
                 .array();
     }
 

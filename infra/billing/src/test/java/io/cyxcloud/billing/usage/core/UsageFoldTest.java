@@ -8,6 +8,13 @@ import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
 import io.cyxcloud.events.disk.DiskEvent;
+import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.object.ObjectEvent.SharedSizeChanged;
+import io.cyxcloud.events.object.ObjectIdentity;
+import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.Day;
@@ -15,6 +22,9 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.testkit.Compactions;
 import io.cyxcloud.testkit.Seeds;
 import java.util.HashMap;
@@ -126,6 +136,30 @@ class UsageFoldTest {
                 .containsExactly(
                         new AccountUsage(AccountKind.TENANT, "o0", 0, 2, 20),
                         new AccountUsage(AccountKind.TENANT, "o1", 0, 1, 10));
+    }
+
+    @Test
+    void billsSharedSizesAndNotRetainedObjects() {
+        CommandId command = new CommandId(new UUID(0, 0));
+        BucketId bucket = new BucketId(new UUID(0, 1));
+        BucketOwnership buckets = new BucketOwnership();
+        buckets.apply(new BucketCreated(command, "b", bucket, "o", "", 0, false), 0);
+        DayRange days = DayRange.of(Day.of(0), Day.of(0));
+        UsageFold fold = new UsageFold(days, buckets, new DiskAvailability(), new InMemorySizes());
+        var key = new WrappedKey("kek", Bytes.EMPTY, Bytes.copyOf(new byte[8]));
+        var version =
+                new ObjectVersion(
+                        new ObjectIdentity(new VersionId(command.value()), 0),
+                        ObjectContent.withoutParts("e", Map.of(), new Inline(key, Bytes.EMPTY, 7)),
+                        ObjectAttributes.DEFAULT);
+
+        fold.apply(new ObjectCommitted(command, bucket.retained(), "k", version, null, 1, false, RequestOrigin.CLONES), 0);
+        fold.apply(new SharedSizeChanged(bucket, 0, 1, 100), 0);
+        fold.apply(new SharedSizeChanged(bucket, 1, 1, 10), 0);
+        fold.apply(new SharedSizeChanged(bucket, 0, 0, 0), 3_600_000);
+
+        assertThat(fold.statements().getFirst().lines())
+                .containsExactly(new AccountUsage(AccountKind.TENANT, "o", 100 + 24 * 10, 0, 0));
     }
 
     /** At certain sizes, a hash table resizes even when it is only accessed with existing keys. */

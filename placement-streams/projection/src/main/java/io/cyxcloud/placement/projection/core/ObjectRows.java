@@ -27,6 +27,7 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ReplicationRecorded;
+import io.cyxcloud.events.object.ObjectEvent.SharedSizeChanged;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
@@ -114,7 +115,14 @@ final class ObjectRows {
                             Tables.VERSION_ID.is(original.text()));
                 }
             }
-            case KeysRewrapped _, EncryptionUpdated _, AnnotationsChanged _ -> {}
+            case AnnotationsChanged changed ->
+                    out.update(
+                            Tables.OBJECTS,
+                            id(changed.bucket(), changed.key()),
+                            Tables.SEQUENCE.is(changed.sequence()),
+                            Tables.ANNOTATION_BYTES.is(changed.totalBytes()));
+            case SharedSizeChanged changed -> sharedSize(changed, out);
+            case KeysRewrapped _, EncryptionUpdated _ -> {}
             case UploadStarted started ->
                     out.put(
                             Tables.UPLOADS,
@@ -198,6 +206,21 @@ final class ObjectRows {
             BucketId bucket, String key, long sequence, boolean nullVersion, RowChanges out) {
         if (nullVersion && sequence > 0) {
             out.clear(Tables.OBJECTS, id(bucket, key), Tables.VERSION_ID.is(NullVersion.NULL_TEXT));
+        }
+    }
+
+    private static void sharedSize(SharedSizeChanged event, RowChanges out) {
+        Cell bucket = Tables.BUCKET_ID.is(event.bucket().value());
+        Cell partition = Tables.LOG_PARTITION.is(event.partition());
+        if (event.objectCount() == 0 && event.sizeBytes() == 0) {
+            out.delete(Tables.SHARED_SIZES, bucket, partition);
+        } else {
+            out.put(
+                    Tables.SHARED_SIZES,
+                    bucket,
+                    partition,
+                    Tables.OBJECT_COUNT.is(event.objectCount()),
+                    Tables.SIZE_BYTES.is(event.sizeBytes()));
         }
     }
 

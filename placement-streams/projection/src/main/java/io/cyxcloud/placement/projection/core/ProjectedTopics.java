@@ -47,6 +47,7 @@ public final class ProjectedTopics {
     public static final List<Table> STATE_TABLES =
             List.of(
                     Tables.OBJECTS,
+                    Tables.SHARED_SIZES,
                     Tables.UPLOADS,
                     Tables.UPLOAD_PARTS,
                     Tables.CHUNKS,

@@ -53,6 +53,8 @@ public final class Tables {
     static final Column<Boolean> LEGAL_HOLD = Column.bool("legal_hold");
     static final Column<List<UUID>> STREAMS = Column.uuids("streams");
     static final Column<String> PRINCIPAL = Column.text("principal");
+    static final Column<Long> ANNOTATION_BYTES = Column.bigint("annotation_bytes");
+    static final Column<Long> OBJECT_COUNT = Column.bigint("object_count");
 
     static final Column<UUID> UPLOAD_ID = Column.uuid("upload_id");
     static final Column<Long> STARTED_AT = Column.time("started_at");
@@ -150,7 +152,10 @@ public final class Tables {
                     STREAMS,
                     PRINCIPAL,
                     SOURCE_ADDRESS,
-                    REQUEST_ID);
+                    REQUEST_ID,
+                    ANNOTATION_BYTES);
+    public static final Table SHARED_SIZES =
+            table("shared_sizes", List.of(BUCKET_ID, LOG_PARTITION), OBJECT_COUNT, SIZE_BYTES);
     public static final Table UPLOADS =
             table("uploads", List.of(UPLOAD_ID), BUCKET_ID, KEY, STORAGE_CLASS, STARTED_AT);
     public static final Table UPLOAD_PARTS =
@@ -259,6 +264,7 @@ public final class Tables {
                     USERS,
                     BUCKETS,
                     OBJECTS,
+                    SHARED_SIZES,
                     UPLOADS,
                     UPLOAD_PARTS,
                     CHUNKS,

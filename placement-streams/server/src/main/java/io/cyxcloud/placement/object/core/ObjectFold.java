@@ -27,6 +27,7 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ReplicationRecorded;
+import io.cyxcloud.events.object.ObjectEvent.SharedSizeChanged;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
@@ -152,7 +153,8 @@ public final class ObjectFold {
             case UploadCompleted completed -> uploadCompleted(state, completed);
             case UploadAborted _ -> state.withUpload(null, new TreeMap<>());
             case BucketFenced encrypted -> state.withFence(new FenceRow(encrypted.deletion()));
-            case CloneChanged _, KeyClaimed _ -> state; // They have tables of their own.
+            // They have tables of their own.
+            case CloneChanged _, SharedSizeChanged _, KeyClaimed _ -> state;
             case ReplicationRecorded recorded ->
                     updateReplication(state, recorded.version().sequence(), _ -> recorded.state());
             case BucketUnfenced _ -> state.withFence(null);

@@ -25,6 +25,7 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ReplicationRecorded;
+import io.cyxcloud.events.object.ObjectEvent.SharedSizeChanged;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
@@ -147,6 +148,7 @@ public final class StreamReferences {
                         BucketFenced _,
                         BucketUnfenced _,
                         CloneChanged _,
+                        SharedSizeChanged _,
                         KeyClaimed _,
                         ReplicationRecorded _,
                         BucketRulesApplied _ -> {}
