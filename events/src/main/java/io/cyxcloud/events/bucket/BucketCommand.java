@@ -21,6 +21,7 @@ public sealed interface BucketCommand {
      * @param objectLock whether the bucket is created with versioning and object lock enabled
      * @param ownerBucketsMax the command is rejected if the owner already has this many buckets; 0
      *     for no limit. It is part of the command so that a replay does not depend on configuration
+     * @param settings the bucket appears with all of these, or not at all
      */
     record CreateBucket(
             CommandId commandId,
@@ -30,8 +31,26 @@ public sealed interface BucketCommand {
             String location,
             long atMs,
             boolean objectLock,
-            long ownerBucketsMax)
+            long ownerBucketsMax,
+            List<InitialSetting> settings)
             implements BucketCommand {
+        public CreateBucket {
+            settings = List.copyOf(settings);
+        }
+
+        /** Creates the command without settings. */
+        public CreateBucket(
+                CommandId commandId,
+                String name,
+                BucketId bucket,
+                String owner,
+                String location,
+                long atMs,
+                boolean objectLock,
+                long ownerBucketsMax) {
+            this(commandId, name, bucket, owner, location, atMs, objectLock, ownerBucketsMax, List.of());
+        }
+
         /** Creates the command without object lock or a bucket limit. */
         public CreateBucket(
                 CommandId commandId,

@@ -1,9 +1,9 @@
 package io.cyxcloud.admin.snapshot;
 
 import io.cyxcloud.admin.api.AdminException;
-import io.cyxcloud.admin.bucket.BucketRoutes;
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.bucket.InitialSetting;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.Metadata;
@@ -36,9 +36,8 @@ record ForkCreation(Metadata metadata, Credentials users, int bucketsPerUserMax)
         }
         Clones clones = new Clones(metadata);
         BucketId id = clones.fork(source.bucket(), snapshot, name);
-        BucketRow fork;
         try {
-            fork = createBucket(source, id, name);
+            createBucket(source, id, name);
         } catch (AdminException | S3Exception e) {
             clones.drop(source.bucket(), id);
             throw e;
@@ -48,18 +47,20 @@ record ForkCreation(Metadata metadata, Credentials users, int bucketsPerUserMax)
             var _ = metadata.deleteBucket(name);
             throw AdminException.unavailable("the fork took too long; try again");
         }
-        for (BucketSetting setting : INHERITED) {
-            metadata.setting(source.name(), setting)
-                    .ifPresent(
-                            row -> BucketRoutes.configure(metadata, fork, setting, row.document()));
-        }
     }
 
-    private BucketRow createBucket(BucketRow source, BucketId id, String name) {
+    /** One command creates the bucket with its settings, so a crash cannot separate them. */
+    private void createBucket(BucketRow source, BucketId id, String name) {
         String owner = source.owner();
-        new QuotaEnforcer(metadata, users).reserveForOwner(owner, metadata.size(List.of(id)));
+        // The fork gets the source's quota, which an old snapshot may exceed.
+        new QuotaEnforcer(metadata, users).reserveForFork(source, name, metadata.size(List.of(id)));
+        List<InitialSetting> settings =
+                INHERITED.stream()
+                        .flatMap(setting -> metadata.setting(source.name(), setting).stream())
+                        .map(row -> new InitialSetting(row.setting(), row.document()))
+                        .toList();
         long limit = users.quota(owner).bucketCountMax();
-        return switch (metadata.execute(
+        BucketReply reply = metadata.execute(
                 new BucketCommand.CreateBucket(
                         new CommandId(UUID.randomUUID()),
                         name,
@@ -70,14 +71,11 @@ record ForkCreation(Metadata metadata, Credentials users, int bucketsPerUserMax)
                         false,
                         limit > 0 || owner.equals(RootCredentials.OWNER_ID)
                                 ? limit
-                                : bucketsPerUserMax))) {
-            case BucketReply.BucketDone done -> done.row();
-            case BucketReply.BucketRejected rejected ->
-                    throw AdminException.conflict(
-                            "cannot create the bucket: "
-                                    + rejected.reason()
-                                    + ": "
-                                    + rejected.detail());
-        };
+                                : bucketsPerUserMax,
+                        settings));
+        if (reply instanceof BucketReply.BucketRejected rejected) {
+            throw AdminException.conflict(
+                    "cannot create the bucket: " + rejected.reason() + ": " + rejected.detail());
+        }
     }
 }

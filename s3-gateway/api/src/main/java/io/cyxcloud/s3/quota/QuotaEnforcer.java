@@ -82,8 +82,14 @@ public final class QuotaEnforcer {
         }
     }
 
-    /** Like {@link #reserve}, for a bucket that does not exist yet. */
-    public void reserveForOwner(String owner, StoredSize additional) {
+    /** Like {@link #reserve}, for a new fork, which gets its source's owner and quota. */
+    public void reserveForFork(BucketRow source, String name, StoredSize size) {
+        Quota quota = QuotaDocument.read(metadata, source.name());
+        new QuotaHeadroom("The bucket " + name, quota, StoredSize.NONE).reserve(size);
+        reserveForOwner(source.owner(), size);
+    }
+
+    private void reserveForOwner(String owner, StoredSize additional) {
         Quota ownerQuota = ownerQuotas.apply(owner);
         if (ownerQuota.limitsStorage()) {
             ownerHeadroom(owner, ownerQuota).reserve(additional);

@@ -23,6 +23,7 @@ import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.bucket.DefaultRetention;
+import io.cyxcloud.events.bucket.InitialSetting;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
@@ -33,6 +34,7 @@ import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.BucketState.BucketDeleting;
 import io.cyxcloud.placement.runtime.core.Decision;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -138,11 +140,31 @@ public final class BucketDecider {
 
     private static Decision<BucketEvent, BucketReply> create(CreateBucket create, long ownedCount) {
         long limit = create.ownerBucketsMax();
-        return limit > 0 && ownedCount >= limit
-                ? rejected(
-                        Rejection.TOO_MANY_BUCKETS,
-                        "You own " + ownedCount + " buckets and your limit is " + limit + ".")
-                : accepted(null, created(create));
+        if (limit > 0 && ownedCount >= limit) {
+            return rejected(
+                    Rejection.TOO_MANY_BUCKETS,
+                    "You own " + ownedCount + " buckets and your limit is " + limit + ".");
+        }
+        List<BucketEvent> events = new ArrayList<>(List.of(created(create)));
+        BucketRow row = BucketFold.apply(null, events.getFirst()).orElseThrow();
+        for (InitialSetting initial : create.settings()) {
+            Decision<BucketEvent, BucketReply> configured =
+                    configure(
+                            row,
+                            new ConfigureBucket(
+                                    create.commandId(),
+                                    create.name(),
+                                    initial.setting(),
+                                    initial.document(),
+                                    create.atMs(),
+                                    create.bucket()));
+            if (!(configured.reply() instanceof BucketDone done)) {
+                return configured;
+            }
+            row = done.row();
+            events.addAll(configured.events());
+        }
+        return new Decision<>(events, new BucketDone(row));
     }
 
     private static Decision<BucketEvent, BucketReply> configure(

@@ -17,6 +17,7 @@ import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.bucket.DefaultRetention;
+import io.cyxcloud.events.bucket.InitialSetting;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.LockMode;
@@ -47,6 +48,26 @@ class BucketDeciderTest {
     private static CreateBucket create(long command) {
         return new CreateBucket(
                 Given.command(command), "b", Given.BUCKET, "me", "eu-central-1", 100);
+    }
+
+    @Test
+    void aBucketIsCreatedWithAllOfItsSettingsOrNotAtAll() {
+        var quota = new InitialSetting(BucketSetting.QUOTA, Bytes.ofHex("01"));
+        var tooLarge =
+                new InitialSetting(
+                        BucketSetting.ENCRYPTION,
+                        Bytes.copyOf(new byte[BucketSetting.DOCUMENT_BYTES_MAX + 1]));
+
+        assertThat(BucketDecider.decide(null, 0, createWith(quota, tooLarge)).events()).isEmpty();
+        assertThat(BucketDecider.decide(null, 0, createWith(quota)).events())
+                .hasSize(2)
+                .endsWith(
+                        new BucketEvent.BucketConfigured(
+                                Given.command(1), "b", Given.BUCKET, quota.setting(), quota.document(), 100, List.of()));
+    }
+
+    private static CreateBucket createWith(InitialSetting... settings) {
+        return new CreateBucket(Given.command(1), "b", Given.BUCKET, "me", "", 100, false, 0, List.of(settings));
     }
 
     private static BeginBucketDeletion begin(long deletion) {
