@@ -39,7 +39,8 @@ import java.util.stream.Stream;
 
 /**
  * Extends one purge to the bucket's snapshots. A fork is another bucket, so it keeps its object as
- * a copy does.
+ * a copy does. A deleted fork or source can no longer be named in a purge, so this one also removes
+ * the key from its history.
  */
 final class ClonePurge {
     /** Bounds the references that one command gives to forks. */
@@ -121,18 +122,19 @@ final class ClonePurge {
                     Rejection.INVALID_ARGUMENT,
                     "too many forks share the parts of this object: purge it in some of them first");
         }
-        PurgeObject hidden = inHiddenBucket(purge.bucket());
         if (!decision.events().isEmpty()
                 || (entries.isEmpty()
-                        && PurgeDecider.purgeRetained(
-                                        tables.load(hidden), hidden, Set.of(), expiryMs)
-                                .isEmpty())) {
+                        && Stream.concat(Stream.of(purge.bucket().retained()), deletedRelatives().stream())
+                                .map(this::in)
+                                .allMatch(other ->
+                                        PurgeDecider.purgeRetained(tables.load(other), other, Set.of(), expiryMs)
+                                                .isEmpty()))) {
             return decision;
         }
         return entries.isEmpty() && purge.version() != null
                 ? rejected(
                         Rejection.INVALID_ARGUMENT,
-                        "the version is unknown, but a deleted snapshot may have had it: purge all versions of the key, or trim the history")
+                        "the version is unknown, but a deleted snapshot or fork may have had it: purge all versions of the key, or trim the history")
                 : Decision.of(
                         new ObjectAccepted(purge.version(), false),
                         new ObjectPurged(
@@ -161,13 +163,14 @@ final class ClonePurge {
             named.add(object.id());
         }
         CommandEffects effects = sharing.effects();
-        purgeRetained(purge.bucket(), named, effects);
+        purgeIn(purge.bucket().retained(), named, effects);
         // An ancestor may have retained the object for this fork alone.
         for (CloneBaseRow base = clones.base(purge.bucket());
                 base != null;
                 base = clones.base(base.source())) {
-            purgeRetained(base.source(), Set.of(), effects);
+            purgeIn(base.source().retained(), Set.of(), effects);
         }
+        deletedRelatives().forEach(bucket -> purgeIn(bucket, Set.of(), effects));
         var name = new ObjectName(purge.bucket(), purge.key());
         effects.streamEvents()
                 .replaceAll(event ->
@@ -176,19 +179,22 @@ final class ClonePurge {
                                 : event);
     }
 
-    private void purgeRetained(BucketId source, Set<VersionId> named, CommandEffects effects) {
-        PurgeObject hidden = inHiddenBucket(source);
-        ObjectState state = tables.load(hidden);
+    /** Purges the named objects of a hidden or deleted bucket, and its history of the key. */
+    private void purgeIn(BucketId bucket, Set<VersionId> named, CommandEffects effects) {
+        PurgeObject other = in(bucket);
+        ObjectState state = tables.load(other);
         effects.apply(
-                hidden,
-                state,
-                PurgeDecider.purgeRetained(state, hidden, named, effects.at().logMs()));
+                other, state, PurgeDecider.purgeRetained(state, other, named, effects.at().logMs()));
     }
 
-    private PurgeObject inHiddenBucket(BucketId source) {
+    private Set<BucketId> deletedRelatives() {
+        return tables.deletedWithHistory(purge.bucket());
+    }
+
+    private PurgeObject in(BucketId bucket) {
         return new PurgeObject(
                 purge.commandId(),
-                source.retained(),
+                bucket,
                 purge.key(),
                 null,
                 purge.requestedBy(),

@@ -445,6 +445,11 @@ final class ObjectKeys {
         return new KeyBuilder(table).uuid(bucket.value()).key();
     }
 
+    /** Returns the key prefix of the rows of a bucket's family in a table. */
+    static Bytes ofFamily(char table, BucketId member) {
+        return new KeyBuilder(table).number(member.family()).key();
+    }
+
     /** Returns the key, or key prefix, of an object key's rows in a table. */
     static Bytes ofKey(char table, BucketId bucket, String key) {
         return new KeyBuilder(table).uuid(bucket.value()).escaped(key).key();

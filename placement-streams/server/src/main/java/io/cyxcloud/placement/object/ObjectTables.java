@@ -44,6 +44,7 @@ import io.cyxcloud.placement.row.RulesRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -261,6 +262,25 @@ public final class ObjectTables {
 
     @Nullable FenceRow fence(BucketId bucket) {
         return rows.findCached(FENCE, ObjectKeys.fence(bucket));
+    }
+
+    /**
+     * Returns the deleted buckets of a family that still have history in this partition, and their
+     * hidden buckets that do. It takes one seek for each bucket with history.
+     */
+    Set<BucketId> deletedWithHistory(BucketId member) {
+        Set<BucketId> found = new LinkedHashSet<>();
+        for (char table : new char[] {'j', 'k', 'm'}) {
+            Bytes family = ObjectKeys.ofFamily(table, member);
+            for (Bytes from = family; from != null; ) {
+                List<BucketId> next =
+                        rows.list(from, StoreKeys.after(family), 1, (at, _) -> ObjectKeys.bucketOf(at));
+                found.addAll(next);
+                from = next.isEmpty() ? null : StoreKeys.after(ObjectKeys.ofBucket(table, next.getFirst()));
+            }
+        }
+        found.removeIf(bucket -> fence(bucket.visible()) == null || !isEmpty(bucket.visible()));
+        return found;
     }
 
     @Nullable PartPage parts(

@@ -10,6 +10,7 @@ import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.ChangeClone;
 import io.cyxcloud.events.object.ObjectCommand.CreateClone;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
 import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
@@ -17,6 +18,7 @@ import io.cyxcloud.events.object.ObjectCommand.UpdateEncryption;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CloneStep;
+import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionName;
@@ -32,13 +34,18 @@ import io.cyxcloud.placement.restore.Point;
 import io.cyxcloud.placement.restore.TestRestore;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the creation, the locks and the removal of snapshots and forks. */
 final class CloneLifetimeTest {
@@ -129,6 +136,39 @@ final class CloneLifetimeTest {
         assertThat(at.metadata.object(older, "k")).isEmpty();
         assertThat(at.metadata.object(newer, "k")).isPresent();
         assertThat(at.sweep()).containsExactly(first.version().body().firstStream());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void aPurgeReachesTheHistoryOfADeletedRelative(boolean deletesSource, boolean isSecondPurge) {
+        at.put("inline", at.inline(), 0);
+        Set<StreamId> streams = new HashSet<>(Set.of(at.putPack("packed")));
+        at.put("streamed", at.streamed(), 0);
+        streams.add(Objects.requireNonNull(at.current("streamed").version().body().firstStream()));
+        List<String> keys = List.of("inline", "packed", "streamed");
+        BucketId fork = clones.fork(at.bucket, null, "fork");
+        BucketId deleted = deletesSource ? at.bucket : fork;
+        Consumer<String> purge =
+                key ->
+                        at.metadata.execute(
+                                new PurgeObject(
+                                        at.command(), deletesSource ? fork : at.bucket, key, null, "test", false, RequestOrigin.UNKNOWN));
+        if (isSecondPurge) {
+            keys.forEach(purge);
+        }
+        keys.forEach(key ->
+                at.metadata.execute(new DeleteObject(at.command(), deleted, key, new Always(), at.nowMs, null, false)));
+        at.broadcast(() -> new FenceBucket(at.command(), deleted, new DeletionId(deleted.value())));
+        if (!deletesSource) {
+            clones.drop(at.bucket, fork);
+            collect();
+        }
+
+        keys.forEach(purge);
+        at.advance(20);
+
+        assertThat(at.objects).allMatch(task -> task.rows("ijkov").isEmpty());
+        assertThat(at.sweep()).containsAll(streams);
     }
 
     @Test

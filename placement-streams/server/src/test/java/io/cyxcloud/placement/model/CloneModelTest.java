@@ -297,8 +297,10 @@ final class CloneModelTest {
                                             Bytes.EMPTY)
                                     .uses())
                     .as("data keys, seed %d", seed)
-                    .noneMatch(
-                            use -> use.key().equals(key) && use.bucket().visible().equals(bucket));
+                    .filteredOn(use -> use.key().equals(key))
+                    .noneMatch(use -> use.bucket().visible().equals(bucket))
+                    // A deleted bucket keeps only what it has retained for its forks.
+                    .allMatch(use -> use.bucket().isRetained() || model.containsKey(use.bucket()));
         }
     }
 
