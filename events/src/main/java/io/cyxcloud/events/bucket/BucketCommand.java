@@ -38,19 +38,6 @@ public sealed interface BucketCommand {
             settings = List.copyOf(settings);
         }
 
-        /** Creates the command without settings. */
-        public CreateBucket(
-                CommandId commandId,
-                String name,
-                BucketId bucket,
-                String owner,
-                String location,
-                long atMs,
-                boolean objectLock,
-                long ownerBucketsMax) {
-            this(commandId, name, bucket, owner, location, atMs, objectLock, ownerBucketsMax, List.of());
-        }
-
         /** Creates the command without object lock or a bucket limit. */
         public CreateBucket(
                 CommandId commandId,
@@ -59,7 +46,7 @@ public sealed interface BucketCommand {
                 String owner,
                 String location,
                 long atMs) {
-            this(commandId, name, bucket, owner, location, atMs, false, 0);
+            this(commandId, name, bucket, owner, location, atMs, false, 0, List.of());
         }
     }
 

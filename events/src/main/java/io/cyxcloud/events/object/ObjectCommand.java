@@ -80,20 +80,6 @@ public sealed interface ObjectCommand {
             annotations = List.copyOf(annotations);
         }
 
-        /** Creates the command without a copy lease. */
-        public CommitObject(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                ObjectVersion version,
-                WriteCondition condition,
-                WriteMethod method,
-                long restoredFromMs,
-                List<Annotation> annotations,
-                RequestOrigin origin) {
-            this(commandId, bucket, key, version, condition, method, restoredFromMs, annotations, origin, null);
-        }
-
         /** Returns a plain put: it has no annotations and no origin, and restores nothing. */
         public static CommitObject withoutAnnotations(
                 CommandId commandId,
@@ -110,7 +96,8 @@ public sealed interface ObjectCommand {
                     WriteMethod.PUT,
                     0,
                     List.of(),
-                    RequestOrigin.UNKNOWN);
+                    RequestOrigin.UNKNOWN,
+                    null);
         }
 
         public CommitObject withVersion(ObjectVersion other) {

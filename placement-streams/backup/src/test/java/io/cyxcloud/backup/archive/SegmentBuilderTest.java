@@ -102,7 +102,8 @@ class SegmentBuilderTest {
                             WriteMethod.PUT,
                             0,
                             List.of(),
-                            request));
+                            request,
+                            null));
             add(
                     Topics.OBJECT_EVENTS,
                     hash,

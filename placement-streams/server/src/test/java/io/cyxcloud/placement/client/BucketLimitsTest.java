@@ -45,7 +45,8 @@ class BucketLimitsTest {
                 "",
                 1,
                 false,
-                limit);
+                limit,
+                List.of());
     }
 
     private static void assertRejected(BucketReply reply, Rejection reason) {

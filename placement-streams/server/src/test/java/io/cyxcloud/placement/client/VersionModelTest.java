@@ -197,7 +197,7 @@ class VersionModelTest {
     private Bucket bucket(String name, boolean lock) {
         Bucket bucket = new Bucket(name);
         CreateBucket create =
-                new CreateBucket(command(), name, bucket.id, "me", "", nowMs, lock, 0);
+                new CreateBucket(command(), name, bucket.id, "me", "", nowMs, lock, 0, List.of());
         assertThat(metadata.execute(create)).isInstanceOf(BucketDone.class);
         if (lock) {
             bucket.versioning = BucketVersioning.ENABLED;

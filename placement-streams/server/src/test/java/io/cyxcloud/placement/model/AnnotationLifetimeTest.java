@@ -210,7 +210,8 @@ final class AnnotationLifetimeTest {
                         WriteMethod.COPY,
                         0,
                         List.of(annotation("a", text)),
-                        RequestOrigin.UNKNOWN);
+                        RequestOrigin.UNKNOWN,
+                        null);
 
         assertThat(List.of(put("a", text), at.metadata.execute(commit)))
                 .extracting(reply -> ((ObjectRejected) reply).reason())

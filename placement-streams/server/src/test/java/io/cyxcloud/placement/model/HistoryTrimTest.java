@@ -185,7 +185,8 @@ final class HistoryTrimTest {
                         WriteMethod.PUT,
                         asOfMs,
                         List.of(),
-                        RequestOrigin.UNKNOWN),
+                        RequestOrigin.UNKNOWN,
+                        null),
                 ++nowMs);
     }
 

@@ -88,7 +88,8 @@ public final class CreateBucket implements OperationHandler {
                                         location,
                                         backend.nowMs().getAsLong(),
                                         locked,
-                                        bucketLimit(call)));
+                                        bucketLimit(call),
+                                        List.of()));
         switch (reply) {
             case BucketReply.BucketRejected rejected ->
                     handleRejection(

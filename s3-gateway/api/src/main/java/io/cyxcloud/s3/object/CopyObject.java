@@ -194,7 +194,8 @@ public final class CopyObject implements OperationHandler {
                         WriteMethod.COPY,
                         0,
                         annotations,
-                        RequestOrigin.UNKNOWN));
+                        RequestOrigin.UNKNOWN,
+                        null));
     }
 
     private static Reply result(

@@ -85,7 +85,8 @@ public final class PutObject implements OperationHandler {
                                         method(call),
                                         0,
                                         List.of(),
-                                        RequestOrigin.UNKNOWN)));
+                                        RequestOrigin.UNKNOWN,
+                                        null)));
         Map<String, String> headers = checksumHeaders(digests.checksums());
         headers.put("ETag", "\"" + written.etag() + "\"");
         headers.putAll(key.responseHeaders());

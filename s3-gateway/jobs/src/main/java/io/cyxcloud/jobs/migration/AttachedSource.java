@@ -124,7 +124,7 @@ record AttachedSource(
                         ObjectContent.withoutParts(
                                 listed.etag(), Map.of(), new ObjectBody.Streamed(List.of(stream))),
                         attributes.withStorageClass(ObjectAttributes.DEFAULT.storageClass()));
-        return new ObjectRow(version, new CommandId(REMOTE.value()), null, 0, true, 0, null);
+        return new ObjectRow(version, new CommandId(REMOTE.value()), null, 0, true, 0, null, null);
     }
 
     @Override

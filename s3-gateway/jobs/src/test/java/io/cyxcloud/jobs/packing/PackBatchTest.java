@@ -99,7 +99,7 @@ class PackBatchTest {
                         new ObjectIdentity(new VersionId(ID), 1_000),
                         ObjectContent.withoutParts("etag", Map.of(), body),
                         ObjectAttributes.DEFAULT);
-        var row = new ObjectRow(version, new CommandId(ID), null, 0, true, 2_000, null);
+        var row = new ObjectRow(version, new CommandId(ID), null, 0, true, 2_000, null, null);
         return new StoredVersion(new BucketId(ID), key, row, removedMs);
     }
 }

@@ -34,7 +34,7 @@ public record AnnotationRow(
                                 .withStorageClass(annotation.storageClass())
                                 .withEncryption(encryption));
         return new ObjectRow(
-                text, new CommandId(id().value()), null, Annotation.SEQUENCE, false, 0, null);
+                text, new CommandId(id().value()), null, Annotation.SEQUENCE, false, 0, null, null);
     }
 
     /** Returns this row with the body and the encryption of a changed {@link #text}. */

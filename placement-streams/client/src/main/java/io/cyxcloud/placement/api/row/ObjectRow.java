@@ -35,18 +35,6 @@ public record ObjectRow(
         @Nullable ReplicationState replication,
         @Nullable Bytes completion)
         implements VersionRow {
-    /** Creates a row that no request has completed. */
-    public ObjectRow(
-            ObjectVersion version,
-            CommandId lastCommand,
-            @Nullable UploadId fromUpload,
-            long sequence,
-            boolean nullVersion,
-            long sinceMs,
-            @Nullable ReplicationState replication) {
-        this(version, lastCommand, fromUpload, sequence, nullVersion, sinceMs, replication, null);
-    }
-
     @Override
     public VersionId id() {
         return version.id();

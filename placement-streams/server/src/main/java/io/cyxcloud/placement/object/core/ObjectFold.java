@@ -217,6 +217,7 @@ public final class ObjectFold {
                         event.sequence(),
                         event.nullVersion(),
                         0,
+                        null,
                         null));
     }
 

@@ -55,6 +55,7 @@ public final class SharedObjects {
                 sequence,
                 sequence == 0,
                 sinceMs,
+                null,
                 null);
     }
 

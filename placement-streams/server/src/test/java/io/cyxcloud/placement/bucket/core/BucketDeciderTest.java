@@ -175,7 +175,7 @@ class BucketDeciderTest {
     @Test
     void createEnablesObjectLockAtomically() {
         CreateBucket locked =
-                new CreateBucket(Given.command(1), "b", Given.BUCKET, "me", "", 100, true, 0);
+                new CreateBucket(Given.command(1), "b", Given.BUCKET, "me", "", 100, true, 0, List.of());
         assertThat(rules(when(locked)))
                 .isEqualTo(new BucketRules(1, BucketVersioning.ENABLED, true, null));
         assertThat(requireNonNull(row).isAnnounced()).isFalse();

@@ -113,6 +113,7 @@ class TransitionsTest {
                         0,
                         true,
                         0,
+                        null,
                         null);
         return Transitions.ofCurrent(lifecycle, BucketRules.NONE, "k", row, nowMs);
     }

@@ -87,7 +87,8 @@ class NotificationDeriverTest {
                 method,
                 0,
                 List.of(),
-                RequestOrigin.UNKNOWN);
+                RequestOrigin.UNKNOWN,
+                null);
     }
 
     private static DeleteObject delete(long number, @Nullable VersionName version) {
@@ -347,7 +348,8 @@ class NotificationDeriverTest {
                                         WriteMethod.COPY,
                                         0,
                                         List.of(named.apply(2)),
-                                        RequestOrigin.UNKNOWN)))
+                                        RequestOrigin.UNKNOWN,
+                                        null)))
                 .isEmpty();
         assertThat(when(delete))
                 .singleElement()

@@ -90,7 +90,7 @@ class PurgeDeciderTest {
     private static ObjectState withPast(ObjectState state, ObjectVersion... versions) {
         List<ObjectRow> rows =
                 Arrays.stream(versions)
-                        .map(v -> new ObjectRow(v, command(1), null, 0, true, 0, null))
+                        .map(v -> new ObjectRow(v, command(1), null, 0, true, 0, null, null))
                         .toList();
         return state.withHistory(new KeyHistory(rows, Set.of(), 0));
     }
@@ -232,7 +232,7 @@ class PurgeDeciderTest {
         List<ObjectRow> rows =
                 Collections.nCopies(
                         PurgeDecider.ROWS_MAX + 1,
-                        new ObjectRow(version(1, 5), command(1), null, 0, true, 0, null));
+                        new ObjectRow(version(1, 5), command(1), null, 0, true, 0, null, null));
         ObjectState state = given().withHistory(new KeyHistory(rows, Set.of(), 0));
         assertRejected(purge(state, null, false), Rejection.INVALID_ARGUMENT, "10,000");
     }
@@ -258,7 +258,8 @@ class PurgeDeciderTest {
                         WriteMethod.PUT,
                         restoredMs,
                         List.of(),
-                        RequestOrigin.UNKNOWN),
+                        RequestOrigin.UNKNOWN,
+                        null),
                 LOG_MS);
     }
 }

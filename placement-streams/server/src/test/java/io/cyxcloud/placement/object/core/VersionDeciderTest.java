@@ -166,7 +166,7 @@ class VersionDeciderTest {
         assertThat(requireNonNull(two.row()).id()).isEqualTo(id(2));
         assertThat(two.noncurrent().values())
                 .containsExactly(
-                        new ObjectRow(version(1, 10), command(1), null, 1, false, 0, null));
+                        new ObjectRow(version(1, 10), command(1), null, 1, false, 0, null, null));
     }
 
     @Test
