@@ -299,9 +299,6 @@ class ProjectedTablesTest {
         }
     }
 
-    /**
-     * Each chunk has its only shard in one datacenter, and only three of them hold committed data.
-     */
     @Test
     void bucketSizesAddVersionsAnnotationsPartsAndSharedSizes() throws SQLException {
         try (TestSchema schema = new TestSchema(LocalPostgres.jdbcUrl(port))) {
@@ -321,9 +318,14 @@ class ProjectedTablesTest {
                             """);
             assertThat(schema.query("select object_count || ' ' || size_bytes from bucket_sizes"))
                     .containsExactly("3 1111");
+            assertThat(schema.query("select annotation_bytes from current_objects"))
+                    .containsExactly("1", "1");
         }
     }
 
+    /**
+     * Each chunk has its only shard in one datacenter, and only three of them hold committed data.
+     */
     @Test
     void exampleQueriesCountOnlyCommittedChunks() throws SQLException, IOException {
         try (TestSchema schema = new TestSchema(LocalPostgres.jdbcUrl(port))) {
