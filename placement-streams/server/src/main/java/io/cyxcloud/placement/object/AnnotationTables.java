@@ -179,6 +179,30 @@ final class AnnotationTables {
         return total == null ? StoredSize.NONE : total;
     }
 
+    /**
+     * Returns how the bytes of the current object's annotations differ between two states. Call it
+     * before {@link #store}. A new key costs no lookup.
+     */
+    StoredSize currentDelta(ForKey command, ObjectState before, ObjectState after) {
+        VersionId old = before.row() == null ? null : before.row().id();
+        VersionId next = after.row() == null ? null : after.row().id();
+        long bytes = loadedBytes(after, next) - loadedBytes(before, next);
+        if (old != null && !old.equals(next)) {
+            bytes -= total(command.bucket(), command.key(), old).sizeBytes();
+        }
+        if (next != null && !next.equals(old) && before.versions().stream().anyMatch(one -> one.id().equals(next))) {
+            bytes += total(command.bucket(), command.key(), next).sizeBytes();
+        }
+        return new StoredSize(0, bytes);
+    }
+
+    private static long loadedBytes(ObjectState state, @Nullable VersionId version) {
+        return state.annotations().rows().stream()
+                .filter(row -> row.version().equals(version))
+                .mapToLong(row -> row.annotation().sizeBytes())
+                .sum();
+    }
+
     /** Writes the differences between the annotations of two states. */
     void store(ForKey command, ObjectState before, ObjectState after, CommandTimestamp at) {
         if (before.annotations().equals(after.annotations())) {

@@ -14,6 +14,7 @@ import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.row.AnnotationRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.object.CloneTables.Entry;
 import io.cyxcloud.placement.object.CloneTables.Located;
@@ -44,8 +45,7 @@ record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects
         if (base == null || object == null) {
             return;
         }
-        commit(fork, key, object.row(), object);
-        StoredSize countedTwice = StoredSize.NONE.minus(StoredSizes.ofObject(object.row()));
+        var countedTwice = new StoredSize(-1, -commit(fork, key, object.row(), object));
         sizes.add(fork, countedTwice, countedTwice);
         effects.addSharedSize(fork, countedTwice);
         clones.override(fork, key);
@@ -95,22 +95,22 @@ record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects
         ObjectRow row = object.row();
         BucketId hidden = entry.source().retained();
         VersionId id = SharedObjects.derivedId(hidden.value(), row.id(), entry.sequence());
-        commit(
-                hidden,
-                entry.key(),
-                SharedObjects.renamed(row, id, entry.sequence(), effects.at().timeMs()),
-                object);
-        return new RetainedRow(
-                id, object.stored(), row.name(), row.version().sizeBytes(), false);
+        ObjectRow retained = SharedObjects.renamed(row, id, entry.sequence(), effects.at().timeMs());
+        long sizeBytes = commit(hidden, entry.key(), retained, object);
+        return new RetainedRow(id, object.stored(), row.name(), sizeBytes, false);
     }
 
-    private void commit(BucketId bucket, String key, ObjectRow row, Located original) {
+    /** Returns the size of the new object and its annotations. */
+    private long commit(BucketId bucket, String key, ObjectRow row, Located original) {
+        List<AnnotationRow> annotations = clones.annotations(original, key);
         effects.applyDerived(
                 bucket,
                 key,
                 new ExactVersion(row.sequence(), row.id()),
-                SharedObjects.commit(bucket, key, row, clones.annotations(original, key)),
+                SharedObjects.commit(bucket, key, row, annotations),
                 row.sinceMs());
+        return row.version().sizeBytes()
+                + annotations.stream().mapToLong(one -> one.annotation().sizeBytes()).sum();
     }
 
     /**

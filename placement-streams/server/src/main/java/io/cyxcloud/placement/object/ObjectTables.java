@@ -153,7 +153,9 @@ public final class ObjectTables {
         sizes.add(
                 forKey.bucket(),
                 sizeDelta(command, before, after),
-                StoredSizes.ofObject(after.row()).minus(StoredSizes.ofObject(before.row())));
+                StoredSizes.ofObject(after.row())
+                        .minus(StoredSizes.ofObject(before.row()))
+                        .plus(versions.annotations().currentDelta(forKey, before, after)));
         versions.store(forKey, before, after, at);
         Optional<UploadId> upload =
                 Optional.ofNullable(before.upload())

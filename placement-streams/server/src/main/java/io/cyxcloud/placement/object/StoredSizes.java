@@ -33,7 +33,7 @@ final class StoredSizes {
         return read(row(bucket));
     }
 
-    /** Returns the size of the current objects, which a clone starts with. */
+    /** Returns the size of the current objects and their annotations, which a clone starts with. */
     StoredSize current(BucketId bucket) {
         return read(row(bucket).position(SIZE_BYTES));
     }

@@ -10,7 +10,7 @@ import io.cyxcloud.events.value.VersionName.ExactVersion;
  * @param id its id in the hidden bucket of retained objects
  * @param origin its position in the source
  * @param name its S3 version id in the source
- * @param sizeBytes its size
+ * @param sizeBytes its size, including its annotations
  * @param charged whether it counts against the source's quota, because a snapshot needs it
  */
 public record RetainedRow(

@@ -16,12 +16,14 @@ import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteAnnotation;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.PutAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectAcl;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectLegalHold;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectRetention;
+import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectCommand.UpdateEncryption;
 import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
 import io.cyxcloud.events.object.ObjectIdentity;
@@ -29,6 +31,7 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.Permission;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteMethod;
+import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.LockMode;
 import io.cyxcloud.events.value.RequestOrigin;
@@ -358,6 +361,39 @@ final class AnnotationLifetimeTest {
                 .hasValue(List.of());
         at.advance(2 * WINDOW_MINUTES);
         assertThat(at.deleted).doesNotContain(streamed, pack);
+    }
+
+    @Test
+    void annotationsCountForEveryCloneThatHasThem() {
+        at.broadcast(() ->
+                new ApplyBucketRules(
+                        at.command(),
+                        at.bucket,
+                        new BucketRules(1, BucketVersioning.ENABLED, false, null),
+                        null,
+                        null));
+        annotate("a", at.inline());
+        StoredSize annotated = at.metadata.size(List.of(at.bucket));
+        ObjectRow original = at.current("k");
+        at.put("k", at.streamed(), 0);
+        deleteVersion(at.current("k")); // The annotated version is current again.
+        Clones clones = new Clones(at.metadata);
+        BucketId fork = clones.fork(at.bucket, null, "fork");
+        BucketId snapshot = clones.snapshot(at.bucket, "s");
+        assertThat(at.metadata.size(List.of(fork))).isEqualTo(annotated);
+
+        at.metadata.execute(new TagObject(at.command(), fork, "k", null, Map.of("a", "b"), at.nowMs));
+        assertThat(at.metadata.size(List.of(fork))).isEqualTo(annotated);
+        deleteVersion(original);
+        assertThat(at.metadata.size(List.of(at.bucket)))
+                .isEqualTo(new StoredSize(0, annotated.sizeBytes()));
+        at.purge("k");
+        assertThat(at.metadata.size(List.of(at.bucket, snapshot))).isEqualTo(StoredSize.NONE);
+    }
+
+    private void deleteVersion(ObjectRow row) {
+        at.metadata.execute(
+                new DeleteObject(at.command(), at.bucket, "k", new Always(), at.nowMs, row.name(), false));
     }
 
     @Test
