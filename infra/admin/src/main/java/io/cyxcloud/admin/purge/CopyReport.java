@@ -8,6 +8,7 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.query.SharedPurge;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.clone.Clones;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -85,6 +86,8 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
      * Adds the buckets that a purge does not reach. Their small objects are not among the copies.
      */
     CopyReport withRelatives(Metadata metadata, BucketRow bucket) {
+        // Read these first, so that a fork that gets its bucket meanwhile is not missed.
+        List<String> unfinished = new Clones(metadata).unfinishedForks(bucket.bucket());
         Stream<String> family =
                 metadata.bucketPages(new FindBuckets("", "", bucket.owner(), FindBuckets.COUNT_MAX))
                         .flatMap(List::stream)
@@ -95,7 +98,7 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
         return new CopyReport(
                 copies,
                 Stream.concat(
-                                family,
+                                Stream.concat(family, unfinished.stream()).distinct(),
                                 metadata
                                         .job(JobKind.REPLICATION.id(bucket.name()))
                                         .map(ReplicationTarget::of)

@@ -98,6 +98,16 @@ public record Clones(Metadata metadata) {
                 .isPresent();
     }
 
+    /** Returns the names of a bucket's forks that have objects, but no bucket yet. */
+    public List<String> unfinishedForks(BucketId source) {
+        return in(0, source, null).stream()
+                .map(CloneStatus::of)
+                .filter(one -> !one.id().isSnapshot() && one.state() != CloneState.DROPPED)
+                .filter(one -> !hasBucket(one) && metadata.size(List.of(one.id())).objectCount() > 0)
+                .map(Clone::name)
+                .toList();
+    }
+
     public Optional<Clone> findSnapshot(BucketId source, String name) {
         return ready(source, name).stream().filter(one -> one.id().isSnapshot()).findFirst();
     }

@@ -149,9 +149,12 @@ final class ClonePurge {
     /** Purges the retained objects, including one that this command has retained. */
     void apply(CopyOnWrite sharing) {
         for (Entry entry : entries()) {
-            clones.readers(entry).stream()
-                    .filter(one -> !one.id().isSnapshot())
-                    .forEach(fork -> sharing.inherit(fork.id(), purge.key()));
+            for (Clone reader : clones.readers(entry)) {
+                if (!reader.id().isSnapshot()) {
+                    sharing.inherit(reader.id(), purge.key());
+                    clones.markSpared(reader.id(), purge.key());
+                }
+            }
         }
         Set<VersionId> named = new LinkedHashSet<>();
         for (Entry entry : entries()) {

@@ -1,18 +1,26 @@
 package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.bucket.Lifecycle;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
+import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Clone;
 import io.cyxcloud.events.value.CloneState;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.object.CloneTables.Entry;
+import io.cyxcloud.placement.object.core.ObjectState;
+import io.cyxcloud.placement.object.core.PurgeDecider;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.utils.Bytes;
@@ -21,8 +29,9 @@ import org.apache.kafka.common.utils.Bytes;
  * Does the work for a clone that depends on the size of its source, in bounded steps that are
  * commands in the log.
  *
- * <p>A dropped clone releases the entries that it alone has read. A fork with lifecycle rules gets
- * its own rows for all objects, because the rules apply to rows.
+ * <p>A dropped clone releases the entries that it alone has read, and the objects that purges left
+ * to it. A fork with lifecycle rules gets its own rows for all objects, because the rules apply to
+ * rows.
  */
 record CloneSweep(Rows rows, ObjectTables tables) {
     /** These limit a step to some tens of milliseconds, during which reads wait. */
@@ -61,7 +70,9 @@ record CloneSweep(Rows rows, ObjectTables tables) {
         }
         for (Map.Entry<Bytes, byte[]> row : page.entrySet()) {
             Bytes at = row.getKey();
+            boolean hasPurged = false;
             if (at.get()[0] == 'w') {
+                hasPurged = purgeSpared(clone.id(), ObjectKeys.escapedKey(at, 0), sharing.effects());
                 rows.drop(at);
             } else {
                 Entry entry = Entry.of(at, row.getValue());
@@ -70,12 +81,29 @@ record CloneSweep(Rows rows, ObjectTables tables) {
                     sharing.settle(Entry.of(at, Objects.requireNonNull(rows.findBytes(at))));
                 }
             }
-            if (isFull(sharing) || (page.size() == ROWS_MAX && at.equals(page.lastKey()))) {
+            // A command can record only one pending purge.
+            if (hasPurged || isFull(sharing) || (page.size() == ROWS_MAX && at.equals(page.lastKey()))) {
                 rows.putBytes(cursorKey(clone), at.get());
                 return;
             }
         }
         tables.clones().remove(clone);
+    }
+
+    /**
+     * Purges the object that a purge of the source left to a dropped fork. Only a fork that never
+     * got its bucket still has one. Returns whether it did.
+     */
+    private boolean purgeSpared(BucketId fork, String key, CommandEffects effects) {
+        VersionId id = tables.clones().spared(fork, key);
+        if (id == null) {
+            return false;
+        }
+        RequestOrigin origin = RequestOrigin.CLONES;
+        var purge = new PurgeObject(new CommandId(id.value()), fork, key, null, origin.principal(), false, origin);
+        ObjectState state = tables.load(purge);
+        effects.apply(purge, state, PurgeDecider.purgeRetained(state, purge, Set.of(id), effects.at().logMs()));
+        return true;
     }
 
     private void inherit(Clone fork, CopyOnWrite sharing) {

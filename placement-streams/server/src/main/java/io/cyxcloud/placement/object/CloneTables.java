@@ -6,6 +6,7 @@ import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Clone;
 import io.cyxcloud.events.value.CloneState;
+import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.row.AnnotationRow;
@@ -18,7 +19,9 @@ import io.cyxcloud.placement.row.RulesRow;
 import io.cyxcloud.placement.store.Rows;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -120,15 +123,20 @@ final class CloneTables {
         if (clone.state() == CloneState.DROPPED) {
             rows.drop(ObjectKeys.ofBucket('B', clone.id()));
             rows.drop(ObjectKeys.ofBucket('D', clone.id()));
-            // Otherwise the sweep of the fork's own snapshots has yet to deduct what they kept.
-            if (sizes.shared(clone.id()).equals(StoredSize.NONE)) {
-                rows.drop(ObjectKeys.storedSize(clone.id()));
-            }
+            dropSize(clone);
+        }
+    }
+
+    private void dropSize(Clone clone) {
+        // Otherwise the sweep of the fork's own snapshots has yet to deduct what they kept.
+        if (sizes.shared(clone.id()).equals(StoredSize.NONE)) {
+            rows.drop(ObjectKeys.storedSize(clone.id()));
         }
     }
 
     void remove(Clone clone) {
         replace(clone, List.of());
+        dropSize(clone);
         rows.drop(ObjectKeys.ofBucket('D', clone.id()));
     }
 
@@ -154,6 +162,28 @@ final class CloneTables {
 
     void override(BucketId fork, String key) {
         rows.mark(ObjectKeys.ofKey('w', fork, key));
+    }
+
+    /** Records that a fork has its own object only because the source's was purged. */
+    void markSpared(BucketId fork, String key) {
+        VersionId id = Objects.requireNonNull(current(fork, key)).row().id();
+        rows.putBytes(ObjectKeys.ofKey('w', fork, key), bytes(id));
+    }
+
+    /** Returns the object of {@link #markSpared} if it is still the fork's current one, or null. */
+    @Nullable VersionId spared(BucketId fork, String key) {
+        byte[] mark = rows.findBytes(ObjectKeys.ofKey('w', fork, key));
+        ObjectRow row = mark == null || mark.length == 0 ? null : versions.current(fork, key);
+        return row != null && Arrays.equals(mark, bytes(row.id()))
+                ? row.id()
+                : null;
+    }
+
+    private static byte[] bytes(VersionId id) {
+        return ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(id.value().getMostSignificantBits())
+                .putLong(id.value().getLeastSignificantBits())
+                .array();
     }
 
     /** Returns the entry that serves a cut, or null if the key has not changed since. */

@@ -9,6 +9,7 @@ import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
+import io.cyxcloud.events.object.ObjectCommand.ChangeClone;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
@@ -208,7 +209,9 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     }
 
     private void storeForPurges(Decided decided, CommandTimestamp at) {
-        for (ObjectEvent event : decided.events()) {
+        // The purge of a sweep is not part of its decision.
+        boolean mayBeSweep = decided.command() instanceof ChangeClone;
+        for (ObjectEvent event : mayBeSweep ? decided.effects().events() : decided.events()) {
             if (event instanceof ObjectPurged purged && !purged.bucket().equals(SystemBucket.ID)) {
                 purges.add(purged, at);
             }

@@ -67,7 +67,8 @@ import org.jspecify.annotations.Nullable;
  * 'u'  bucket(16) escaped-key upload(16)          upload
  * 'v'  bucket(16) escaped-key ~sequence(8)        noncurrent versions and delete markers, newest
  *                                                 first
- * 'w'  bucket(16) escaped-key                     key that a fork no longer inherits; no value
+ * 'w'  bucket(16) escaped-key                     key that a fork no longer inherits; no value, or
+ *                                                 the id of the object that a purge left it
  * 'x'  until(8) row-key                           expiry index for 'h' and 'j' to 'm'; no value
  * 'y'                                             history expiry cutoff, Unix ms
  * </pre>

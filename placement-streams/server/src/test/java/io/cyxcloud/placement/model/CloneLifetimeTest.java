@@ -172,6 +172,33 @@ final class CloneLifetimeTest {
     }
 
     @Test
+    void aForkThatNeverGetsItsBucketIsNamedAndThenPurged() {
+        at.put("inline", at.inline(), 0);
+        Set<StreamId> streams = new HashSet<>(Set.of(at.putPack("packed")));
+        at.put("streamed", at.streamed(), 0);
+        streams.add(Objects.requireNonNull(at.current("streamed").version().body().firstStream()));
+        BucketId fork = clones.fork(at.bucket, null, "fork");
+        List.of("inline", "packed", "streamed").forEach(at::purge);
+        assertThat(clones.unfinishedForks(at.bucket)).containsExactly("fork");
+        int pendingCount = pendingPurgeCount();
+
+        at.advance(11);
+        assertThat(new CloneCollector(clones, clones::hasBucket).run(at.nowMs).hasMore()).isTrue();
+        collect();
+        assertThat(pendingPurgeCount()).isEqualTo(pendingCount + 3);
+        at.advance(20);
+
+        assertThat(clones.unfinishedForks(at.bucket)).isEmpty();
+        assertThat(at.objects).allMatch(task -> task.rows("ijkovw").isEmpty());
+        assertThat(at.metadata.size(List.of(fork))).isEqualTo(StoredSize.NONE);
+        assertThat(at.sweep()).containsAll(streams);
+    }
+
+    private int pendingPurgeCount() {
+        return at.objects.stream().mapToInt(task -> task.rows("E").size()).sum();
+    }
+
+    @Test
     void spaceIsExclusiveOnlyIfNothingElseHasTheVersion() {
         List.of("shared", "own", "tagged").forEach(key -> at.put(key, at.streamed(), 0));
         BucketId first = clones.snapshot(at.bucket, "first");
