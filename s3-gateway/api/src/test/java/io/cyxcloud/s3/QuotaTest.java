@@ -19,6 +19,7 @@ import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.request.ImportHeaders;
 import io.cyxcloud.s3.request.RequestContext;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +41,7 @@ class QuotaTest {
             """;
 
     @TempDir private Path directory;
+    private Map<String, String> importHeaders = Map.of();
 
     private S3Dispatcher gateway(Quota quota) throws IOException {
         Metadata metadata = new InMemoryPlacement().metadata();
@@ -59,9 +62,13 @@ class QuotaTest {
         return new CommandId(UUID.randomUUID());
     }
 
-    private static void put(S3Dispatcher gateway, String key, String body) throws IOException {
-        RequestHead head =
-                RequestHead.of("PUT", "/open/" + key, Headers.of(Map.of("host", "localhost")));
+    private void put(S3Dispatcher gateway, String key, String body) throws IOException {
+        Map<String, String> headers = new TreeMap<>(importHeaders);
+        headers.put("host", "localhost");
+        if (!importHeaders.isEmpty()) {
+            ProbedGateway.sign("PUT", "/open/" + key, headers, System.currentTimeMillis(), MemoryBackend.ROOT);
+        }
+        RequestHead head = RequestHead.of("PUT", "/open/" + key, Headers.of(headers));
         assertThat(
                         gateway.dispatch(
                                         head,
@@ -72,7 +79,7 @@ class QuotaTest {
                 .isEqualTo(200);
     }
 
-    private static void rejected(S3Dispatcher gateway, String key, String body, String message) {
+    private void rejected(S3Dispatcher gateway, String key, String body, String message) {
         assertThatThrownBy(() -> put(gateway, key, body))
                 .isInstanceOfSatisfying(
                         S3Exception.class,
@@ -88,6 +95,17 @@ class QuotaTest {
         put(gateway, "b", "1234");
         rejected(gateway, "c", "1", "10 bytes");
         put(gateway, "c", "");
+    }
+
+    /** Migrations and read-through copies write with these headers. */
+    @Test
+    void importsAreCounted() throws IOException {
+        S3Dispatcher gateway = gateway(new Quota(10, 2));
+        importHeaders = Map.of(ImportHeaders.TIME, "2020-01-01T00:00:00Z", ImportHeaders.AFTER, "none");
+        put(gateway, "a", "123456");
+        rejected(gateway, "b", "12345", "6 bytes in 1 objects");
+        put(gateway, "b", "");
+        rejected(gateway, "c", "", "6 bytes in 2 objects");
     }
 
     @Test
