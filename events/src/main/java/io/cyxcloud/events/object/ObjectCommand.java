@@ -5,8 +5,10 @@ import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.object.Encryption.KmsEncryption;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CloneStep;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.RequestOrigin;
@@ -60,6 +62,7 @@ public sealed interface ObjectCommand {
      * @param annotations annotations that a copy starts with, encrypted like the version. For a
      *     restore, those that the past version had, without inline bytes; the partition shares
      *     their texts
+     * @param copyLease for the restore of a packed version, the lease of its lookup; otherwise null
      */
     record CommitObject(
             CommandId commandId,
@@ -70,7 +73,8 @@ public sealed interface ObjectCommand {
             WriteMethod method,
             long restoredFromMs,
             List<Annotation> annotations,
-            RequestOrigin origin)
+            RequestOrigin origin,
+            @Nullable CopyLease copyLease)
             implements ForKey {
         public CommitObject {
             annotations = List.copyOf(annotations);
@@ -92,7 +96,8 @@ public sealed interface ObjectCommand {
                     WriteMethod.PUT,
                     0,
                     List.of(),
-                    RequestOrigin.UNKNOWN);
+                    RequestOrigin.UNKNOWN,
+                    null);
         }
 
         public CommitObject withVersion(ObjectVersion other) {
@@ -105,7 +110,8 @@ public sealed interface ObjectCommand {
                     method,
                     restoredFromMs,
                     annotations,
-                    origin);
+                    origin,
+                    copyLease);
         }
     }
 
@@ -539,6 +545,8 @@ public sealed interface ObjectCommand {
      *
      * @param version id of the new version; {@link UploadId#version} is the one that clients know
      * @param checksum object checksum that the client expects, in Base64; null if unspecified
+     * @param listedChecksums digest of the part checksums and the checksum type that the request
+     *     states; a retry must have the same
      */
     record CompleteUpload(
             CommandId commandId,
@@ -550,13 +558,14 @@ public sealed interface ObjectCommand {
             WriteCondition condition,
             long atMs,
             @Nullable String checksum,
-            RequestOrigin origin)
+            RequestOrigin origin,
+            Bytes listedChecksums)
             implements ForKey {
         public CompleteUpload {
             parts = List.copyOf(parts);
         }
 
-        /** Creates the command without an origin. */
+        /** Creates the command without an origin or listed checksums. */
         public CompleteUpload(
                 CommandId commandId,
                 BucketId bucket,
@@ -577,7 +586,8 @@ public sealed interface ObjectCommand {
                     condition,
                     atMs,
                     checksum,
-                    RequestOrigin.UNKNOWN);
+                    RequestOrigin.UNKNOWN,
+                    Bytes.EMPTY);
         }
     }
 

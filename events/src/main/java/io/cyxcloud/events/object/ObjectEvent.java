@@ -5,6 +5,7 @@ import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.object.Encryption.KmsEncryption;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.Clone;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
@@ -279,14 +280,20 @@ public sealed interface ObjectEvent {
             BucketId bucket, String key, UploadId upload, UploadPart part, RequestOrigin origin)
             implements OfKey {}
 
-    /** A multipart upload completed, and its parts now belong to the given version. */
+    /**
+     * A multipart upload completed, and its parts now belong to the given version.
+     *
+     * @param completion digest of the listed parts, their checksums and the condition; a retry must
+     *     have the same
+     */
     record UploadCompleted(
             BucketId bucket,
             String key,
             UploadId upload,
             VersionId version,
             long atMs,
-            RequestOrigin origin)
+            RequestOrigin origin,
+            Bytes completion)
             implements OfKey {}
 
     record UploadAborted(
@@ -317,6 +324,16 @@ public sealed interface ObjectEvent {
      * @param after its new state
      */
     record CloneChanged(BucketId bucket, Clone after) implements ObjectEvent {}
+
+    /**
+     * What counts for a bucket besides its own versions changed in this partition: the objects that
+     * it inherits as a fork, and the deleted versions that its snapshots keep.
+     *
+     * @param objectCount the new number of inherited objects
+     * @param sizeBytes the new size of the inherited objects and the kept versions
+     */
+    record SharedSizeChanged(BucketId bucket, int partition, long objectCount, long sizeBytes)
+            implements ObjectEvent {}
 
     /**
      * A key no longer follows the source of its bucket's migration.

@@ -23,9 +23,13 @@ import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.api.OutOfHistoryException;
 import io.cyxcloud.placement.api.RetainedHistory;
 import io.cyxcloud.placement.api.query.ListedObject;
+import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.placement.restore.RestoreStep.Outcome;
 import io.cyxcloud.placement.restore.core.KeyChange;
 import io.cyxcloud.placement.restore.core.ListingDiff;
@@ -54,6 +58,9 @@ public final class PointInTimeRestore {
     /** The number of keys that are restored at the same time. */
     public static final int KEYS_IN_FLIGHT_MAX = 64;
 
+    /** Only a stall, a trim or a purge step between a lookup and its command costs an attempt. */
+    private static final int ATTEMPTS_MAX = 3;
+
     /** Limits a restore to some of the changes. Called concurrently. */
     public interface Guard {
         /**
@@ -68,6 +75,12 @@ public final class PointInTimeRestore {
                 @Nullable ObjectRow current);
     }
 
+    /** Admits the versions that a restore creates. Called concurrently. */
+    public interface Quotas {
+        /** Counts a write against the quotas, or returns why it would exceed one. */
+        Optional<String> reserve(StoredSize additional);
+    }
+
     private final Metadata metadata;
     private final BucketId bucket;
     private final Point point;
@@ -75,6 +88,7 @@ public final class PointInTimeRestore {
     private final long leaseEndMs;
     private final RequestOrigin origin;
     private final Supplier<UUID> ids;
+    private final Quotas quotas;
 
     /**
      * Prepares a restore.
@@ -91,7 +105,8 @@ public final class PointInTimeRestore {
             Point point,
             List<Long> startMs,
             RequestOrigin origin,
-            Supplier<UUID> ids) {
+            Supplier<UUID> ids,
+            Quotas quotas) {
         this.metadata = metadata.pinnedTo(bucket);
         this.bucket = bucket.bucket();
         this.point = point;
@@ -100,6 +115,7 @@ public final class PointInTimeRestore {
                 point.snapshot() == null ? leaseEndMs(metadata, bucket, point.timeMs()) : 0;
         this.origin = origin;
         this.ids = ids;
+        this.quotas = quotas;
     }
 
     private static long leaseEndMs(Metadata metadata, BucketRow bucket, long timeMs) {
@@ -133,16 +149,18 @@ public final class PointInTimeRestore {
      * @param dryRun whether to only report the changes
      */
     public List<RestoreStep> undo(List<KeyChange> changes, Guard guard, boolean dryRun) {
+        boolean hasSnapshots =
+                new Clones(metadata).of(bucket).stream().anyMatch(one -> one.id().isSnapshot());
         return changes.stream()
                 .gather(
                         Gatherers.mapConcurrent(
                                 KEYS_IN_FLIGHT_MAX,
-                                change -> Optional.ofNullable(undoKey(change, guard, dryRun))))
+                                change -> Optional.ofNullable(undoKey(change, guard, hasSnapshots, dryRun))))
                 .flatMap(Optional::stream)
                 .toList();
     }
 
-    private @Nullable RestoreStep undoKey(KeyChange change, Guard guard, boolean dryRun) {
+    private @Nullable RestoreStep undoKey(KeyChange change, Guard guard, boolean hasSnapshots, boolean dryRun) {
         String key = change.key();
         FoundVersion found = point.find(metadata, bucket, key);
         ObjectRow past = found.row();
@@ -157,7 +175,8 @@ public final class PointInTimeRestore {
             return impossible(change, "its earlier version is not in the history");
         }
         ListedObject listed = change.after();
-        ObjectRow current = listed == null ? null : metadata.find(bucket, key, null).row();
+        FoundVersion now = listed == null ? null : metadata.find(bucket, key, null);
+        ObjectRow current = now == null ? null : now.row();
         if (past != null
                 && current != null
                 && isEquivalent(key, past.version(), annotations, current)) {
@@ -173,15 +192,31 @@ public final class PointInTimeRestore {
         if ((listed != null && current == null) || metadata.hasChangedSince(bucket, key, startMs)) {
             return overtaken(change);
         }
+        if (past != null) {
+            boolean keepsCurrent = hasSnapshots || (now != null && now.versioned());
+            Optional<String> excess =
+                    quotas.reserve(growth(past, annotations, keepsCurrent ? null : current));
+            if (excess.isPresent()) {
+                return impossible(change, excess.get());
+            }
+        }
         return dryRun
                 ? RestoreStep.of(change, Outcome.PLANNED, "")
-                : apply(
-                        change,
-                        command(
-                                key,
-                                past,
-                                annotations,
-                                current == null ? null : current.revisionTag()));
+                : apply(change, found, annotations, current == null ? null : current.revisionTag());
+    }
+
+    /**
+     * Returns what a restored version adds to its bucket. The object that it replaces is deducted,
+     * or a bucket that is more than half full could not be restored.
+     */
+    private static StoredSize growth(
+            ObjectRow past, List<Annotation> annotations, @Nullable ObjectRow replaced) {
+        long sizeBytes =
+                past.version().sizeBytes()
+                        + annotations.stream().mapToLong(Annotation::sizeBytes).sum();
+        return replaced == null
+                ? new StoredSize(1, sizeBytes)
+                : new StoredSize(0, sizeBytes - replaced.version().sizeBytes());
     }
 
     /** Returns whether the current object already has everything that a restore brings back. */
@@ -211,9 +246,10 @@ public final class PointInTimeRestore {
      */
     private ObjectCommand.ForKey command(
             String key,
-            @Nullable ObjectRow past,
+            FoundVersion found,
             List<Annotation> annotations,
             @Nullable String etag) {
+        ObjectRow past = found.row();
         var id = new CommandId(ids.get());
         WriteCondition condition = etag == null ? new IfAbsent() : new IfEtag(etag);
         if (past == null) {
@@ -235,11 +271,40 @@ public final class PointInTimeRestore {
                 annotations.stream()
                         .map(one -> one.withBody(one.body().withLease(leaseEndMs)))
                         .toList(),
-                origin);
+                origin,
+                found.copyLease());
     }
 
-    private RestoreStep apply(KeyChange change, ObjectCommand.ForKey command) {
-        if (!(metadata.execute(command.withOrigin(origin)) instanceof ObjectRejected rejected)) {
+    /** Sends the command. A packed version is looked up again if its copy lease has ended. */
+    private RestoreStep apply(
+            KeyChange change,
+            FoundVersion first,
+            List<Annotation> annotations,
+            @Nullable String etag) {
+        FoundVersion found = first;
+        for (int attempt = 1; ; attempt++) {
+            ObjectReply reply =
+                    metadata.execute(
+                            command(change.key(), found, annotations, etag).withOrigin(origin));
+            if (attempt == ATTEMPTS_MAX
+                    || found.copyLease() == null
+                    || !(reply instanceof ObjectRejected rejected
+                            && rejected.reason() == Rejection.LEASE_EXPIRED)) {
+                return stepOf(change, reply);
+            }
+            try {
+                found = point.find(metadata, bucket, change.key());
+            } catch (OutOfHistoryException e) {
+                return stepOf(change, reply);
+            }
+            if (found.row() == null) {
+                return stepOf(change, reply);
+            }
+        }
+    }
+
+    private static RestoreStep stepOf(KeyChange change, ObjectReply reply) {
+        if (!(reply instanceof ObjectRejected rejected)) {
             return RestoreStep.of(change, Outcome.MADE, "");
         }
         return switch (rejected.reason()) {

@@ -14,6 +14,7 @@ import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.row.AnnotationRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.object.CloneTables.Entry;
 import io.cyxcloud.placement.object.CloneTables.Located;
@@ -23,8 +24,11 @@ import io.cyxcloud.placement.object.core.SharedObjects;
 import io.cyxcloud.placement.row.CloneBaseRow;
 import io.cyxcloud.placement.row.ClonesRow;
 import io.cyxcloud.placement.row.RetainedRow;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps a bucket and its clones apart when one of them changes a key. For one command. */
 record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects) {
@@ -41,9 +45,9 @@ record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects
         if (base == null || object == null) {
             return;
         }
-        commit(fork, key, object.row(), object);
-        StoredSize countedTwice = StoredSize.NONE.minus(StoredSizes.ofObject(object.row()));
+        var countedTwice = new StoredSize(-1, -commit(fork, key, object.row(), object));
         sizes.add(fork, countedTwice, countedTwice);
+        effects.addSharedSize(fork, countedTwice);
         clones.override(fork, key);
         Entry entry = clones.entryAt(base.source(), key, base.sequence());
         if (entry != null) {
@@ -74,40 +78,39 @@ record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects
                                         && changed.version().equals(row.id()))) {
             return;
         }
-        List<Clone> readers = clones.readersOfCurrent(source, key);
-        if (!readers.isEmpty()) {
+        if (!clones.readersOfCurrent(source, key).isEmpty()) {
             var entry = new Entry(source, key, all.lastSequence(), null);
-            clones.write(entry, row == null ? entry : entry.with(share(entry, readers)));
+            write(entry, row == null ? entry : entry.with(share(entry)));
         } else if (next == null) {
             // Otherwise each temporary key would leave a row for as long as a clone exists.
             Entry last = clones.entryBefore(source, key, Long.MAX_VALUE);
             if (last != null && last.object() == null) {
-                clones.write(last, null);
+                write(last, null);
             }
         }
     }
 
-    private RetainedRow share(Entry entry, List<Clone> readers) {
+    private RetainedRow share(Entry entry) {
         Located object = Objects.requireNonNull(clones.current(entry.source(), entry.key()));
         ObjectRow row = object.row();
         BucketId hidden = entry.source().retained();
         VersionId id = SharedObjects.derivedId(hidden.value(), row.id(), entry.sequence());
-        commit(
-                hidden,
-                entry.key(),
-                SharedObjects.renamed(row, id, entry.sequence(), effects.at().timeMs()),
-                object);
-        return new RetainedRow(
-                id, object.stored(), row.name(), row.version().sizeBytes(), hasSnapshot(readers));
+        ObjectRow retained = SharedObjects.renamed(row, id, entry.sequence(), effects.at().timeMs());
+        long sizeBytes = commit(hidden, entry.key(), retained, object);
+        return new RetainedRow(id, object.stored(), row.name(), sizeBytes, false);
     }
 
-    private void commit(BucketId bucket, String key, ObjectRow row, Located original) {
+    /** Returns the size of the new object and its annotations. */
+    private long commit(BucketId bucket, String key, ObjectRow row, Located original) {
+        List<AnnotationRow> annotations = clones.annotations(original, key);
         effects.applyDerived(
                 bucket,
                 key,
                 new ExactVersion(row.sequence(), row.id()),
-                SharedObjects.commit(bucket, key, row, clones.annotations(original, key)),
+                SharedObjects.commit(bucket, key, row, annotations),
                 row.sinceMs());
+        return row.version().sizeBytes()
+                + annotations.stream().mapToLong(one -> one.annotation().sizeBytes()).sum();
     }
 
     /**
@@ -117,7 +120,7 @@ record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects
         List<Clone> readers = clones.readers(entry);
         RetainedRow object = entry.object();
         if (readers.isEmpty()) {
-            clones.write(entry, null);
+            write(entry, null);
             if (object != null) {
                 BucketId hidden = entry.source().retained();
                 effects.applyDerived(
@@ -134,9 +137,41 @@ record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects
                                         RequestOrigin.CLONES)),
                         effects.at().timeMs());
             }
-        } else if (object != null && object.charged() && !hasSnapshot(readers)) {
-            clones.write(entry, entry.with(object.uncharged()));
         }
+        if (object != null && object.charged() && !hasSnapshot(readers)) {
+            charge(entry.source(), entry.key(), Set.of(object.origin().id()));
+        }
+    }
+
+    /**
+     * Makes each of some versions count once if the source has deleted it and a snapshot keeps it.
+     * A version has several entries if its attributes changed between the snapshots.
+     */
+    void charge(BucketId source, String key, Set<VersionId> versions) {
+        Set<VersionId> charged = new HashSet<>();
+        for (Entry entry : clones.entries(source, key)) {
+            RetainedRow object = entry.object();
+            if (object != null && versions.contains(object.origin().id())) {
+                boolean counts =
+                        !charged.contains(object.origin().id())
+                                && !clones.hasOrigin(source, key, object)
+                                && hasSnapshot(clones.readers(entry));
+                if (counts) {
+                    charged.add(object.origin().id());
+                }
+                if (counts != object.charged()) {
+                    write(entry, entry.with(object.withCharged(counts)));
+                }
+            }
+        }
+    }
+
+    /** Replaces an entry, or removes it if {@code after} is null, and updates the source's size. */
+    void write(Entry before, @Nullable Entry after) {
+        var change = new StoredSize(0, (after == null ? 0 : after.chargedBytes()) - before.chargedBytes());
+        sizes.add(before.source(), change, StoredSize.NONE);
+        effects.addSharedSize(before.source(), change);
+        clones.write(before, after);
     }
 
     private static boolean hasSnapshot(List<Clone> readers) {

@@ -10,13 +10,12 @@ import io.cyxcloud.events.value.VersionName.ExactVersion;
  * @param id its id in the hidden bucket of retained objects
  * @param origin its position in the source
  * @param name its S3 version id in the source
- * @param sizeBytes its size
+ * @param sizeBytes its size, including its annotations
  * @param charged whether it counts against the source's quota, because a snapshot needs it
  */
 public record RetainedRow(
         VersionId id, ExactVersion origin, VersionName name, long sizeBytes, boolean charged) {
-    /** Returns this row once only forks read it. */
-    public RetainedRow uncharged() {
-        return new RetainedRow(id, origin, name, sizeBytes, false);
+    public RetainedRow withCharged(boolean value) {
+        return new RetainedRow(id, origin, name, sizeBytes, value);
     }
 }

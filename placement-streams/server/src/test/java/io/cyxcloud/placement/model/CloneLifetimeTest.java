@@ -10,6 +10,7 @@ import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.ChangeClone;
 import io.cyxcloud.events.object.ObjectCommand.CreateClone;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
 import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
@@ -17,6 +18,7 @@ import io.cyxcloud.events.object.ObjectCommand.UpdateEncryption;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CloneStep;
+import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionName;
@@ -31,13 +33,19 @@ import io.cyxcloud.placement.object.core.CloneDecider;
 import io.cyxcloud.placement.restore.Point;
 import io.cyxcloud.placement.restore.TestRestore;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the creation, the locks and the removal of snapshots and forks. */
 final class CloneLifetimeTest {
@@ -130,6 +138,66 @@ final class CloneLifetimeTest {
         assertThat(at.sweep()).containsExactly(first.version().body().firstStream());
     }
 
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void aPurgeReachesTheHistoryOfADeletedRelative(boolean deletesSource, boolean isSecondPurge) {
+        at.put("inline", at.inline(), 0);
+        Set<StreamId> streams = new HashSet<>(Set.of(at.putPack("packed")));
+        at.put("streamed", at.streamed(), 0);
+        streams.add(Objects.requireNonNull(at.current("streamed").version().body().firstStream()));
+        List<String> keys = List.of("inline", "packed", "streamed");
+        BucketId fork = clones.fork(at.bucket, null, "fork");
+        BucketId deleted = deletesSource ? at.bucket : fork;
+        Consumer<String> purge =
+                key ->
+                        at.metadata.execute(
+                                new PurgeObject(
+                                        at.command(), deletesSource ? fork : at.bucket, key, null, "test", false, RequestOrigin.UNKNOWN));
+        if (isSecondPurge) {
+            keys.forEach(purge);
+        }
+        keys.forEach(key ->
+                at.metadata.execute(new DeleteObject(at.command(), deleted, key, new Always(), at.nowMs, null, false)));
+        at.broadcast(() -> new FenceBucket(at.command(), deleted, new DeletionId(deleted.value())));
+        if (!deletesSource) {
+            clones.drop(at.bucket, fork);
+            collect();
+        }
+
+        keys.forEach(purge);
+        at.advance(20);
+
+        assertThat(at.objects).allMatch(task -> task.rows("ijkov").isEmpty());
+        assertThat(at.sweep()).containsAll(streams);
+    }
+
+    @Test
+    void aForkThatNeverGetsItsBucketIsNamedAndThenPurged() {
+        at.put("inline", at.inline(), 0);
+        Set<StreamId> streams = new HashSet<>(Set.of(at.putPack("packed")));
+        at.put("streamed", at.streamed(), 0);
+        streams.add(Objects.requireNonNull(at.current("streamed").version().body().firstStream()));
+        BucketId fork = clones.fork(at.bucket, null, "fork");
+        List.of("inline", "packed", "streamed").forEach(at::purge);
+        assertThat(clones.unfinishedForks(at.bucket)).containsExactly("fork");
+        int pendingCount = pendingPurgeCount();
+
+        at.advance(11);
+        assertThat(new CloneCollector(clones, clones::hasBucket).run(at.nowMs).hasMore()).isTrue();
+        collect();
+        assertThat(pendingPurgeCount()).isEqualTo(pendingCount + 3);
+        at.advance(20);
+
+        assertThat(clones.unfinishedForks(at.bucket)).isEmpty();
+        assertThat(at.objects).allMatch(task -> task.rows("ijkovw").isEmpty());
+        assertThat(at.metadata.size(List.of(fork))).isEqualTo(StoredSize.NONE);
+        assertThat(at.sweep()).containsAll(streams);
+    }
+
+    private int pendingPurgeCount() {
+        return at.objects.stream().mapToInt(task -> task.rows("E").size()).sum();
+    }
+
     @Test
     void spaceIsExclusiveOnlyIfNothingElseHasTheVersion() {
         List.of("shared", "own", "tagged").forEach(key -> at.put(key, at.streamed(), 0));
@@ -144,6 +212,26 @@ final class CloneLifetimeTest {
         collect();
         assertThat(clones.exclusiveBytes(at.bucket)).isEqualTo(Map.of(second, 400L));
         assertThat(at.metadata.size(List.of(at.bucket))).isEqualTo(new StoredSize(1, 800));
+    }
+
+    @Test
+    void aVersionCountsOnceHoweverManySnapshotsHaveIt() {
+        at.put("k", at.streamed(), 0);
+        List<BucketId> snapshots = new ArrayList<>();
+        for (String name : List.of("a", "b", "c")) {
+            snapshots.add(clones.snapshot(at.bucket, name));
+            at.metadata.execute(
+                    new TagObject(at.command(), at.bucket, "k", null, Map.of("t", name), at.nowMs));
+        }
+        assertThat(at.metadata.size(List.of(at.bucket))).isEqualTo(new StoredSize(1, 400));
+
+        at.delete("k");
+        for (BucketId snapshot : snapshots) {
+            assertThat(at.metadata.size(List.of(at.bucket))).isEqualTo(new StoredSize(0, 400));
+            clones.drop(at.bucket, snapshot);
+            collect();
+        }
+        assertThat(at.metadata.size(List.of(at.bucket))).isEqualTo(StoredSize.NONE);
     }
 
     @Test

@@ -27,6 +27,7 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ReplicationRecorded;
+import io.cyxcloud.events.object.ObjectEvent.SharedSizeChanged;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
@@ -150,9 +151,11 @@ public final class ObjectFold {
                 int sliceBytes = state.upload().sliceBytes() + SliceBudget.cost(committed.part());
                 yield state.withUpload(state.upload().withSliceBytes(sliceBytes), parts);
             }
-            case UploadCompleted _, UploadAborted _ -> state.withUpload(null, new TreeMap<>());
+            case UploadCompleted completed -> uploadCompleted(state, completed);
+            case UploadAborted _ -> state.withUpload(null, new TreeMap<>());
             case BucketFenced encrypted -> state.withFence(new FenceRow(encrypted.deletion()));
-            case CloneChanged _, KeyClaimed _ -> state; // They have tables of their own.
+            // They have tables of their own.
+            case CloneChanged _, SharedSizeChanged _, KeyClaimed _ -> state;
             case ReplicationRecorded recorded ->
                     updateReplication(state, recorded.version().sequence(), _ -> recorded.state());
             case BucketUnfenced _ -> state.withFence(null);
@@ -184,6 +187,15 @@ public final class ObjectFold {
         return state.withUpload(upload, state.parts()).withWriteCount(upload.writeCount());
     }
 
+    private static ObjectState uploadCompleted(ObjectState state, UploadCompleted event) {
+        List<VersionRow> versions = state.versions();
+        versions.replaceAll(version ->
+                version instanceof ObjectRow row && row.id().equals(event.version())
+                        ? row.withCompletion(event.completion())
+                        : version);
+        return withOrderedVersions(state, versions).withUpload(null, new TreeMap<>());
+    }
+
     /** Returns the row of a new upload. The key's first upload starts its write counter at 1. */
     static UploadRow uploadRow(ObjectState state, UploadStarted event) {
         return new UploadRow(
@@ -206,6 +218,7 @@ public final class ObjectFold {
                         event.sequence(),
                         event.nullVersion(),
                         0,
+                        null,
                         null));
     }
 
