@@ -24,7 +24,8 @@ public final class ClaimBaseline {
         StringBuilder text = new StringBuilder();
         text.append(List.of(etag, sizeBytes, modifiedMs / 1_000, attributes.legalHold()));
         new TreeMap<>(attributes.tags())
-                .forEach((name, value) -> text.append('\0').append(name).append('\0').append(value));
+                .forEach(
+                        (name, value) -> text.append('\0').append(name).append('\0').append(value));
         byte[] digest =
                 MessageDigests.sha256().digest(text.toString().getBytes(StandardCharsets.UTF_8));
         Retention retention = attributes.retention();

@@ -212,7 +212,9 @@ public final class Compaction {
             case UploadAborted e -> Effect.deletes(slot(Kind.UPLOAD_END, e.upload(), 0));
             case SharedSizeChanged e -> {
                 byte[] own = slot(Kind.SHARED_SIZE, RecordKeys.bytes(bucket.value()), 0);
-                yield e.objectCount() == 0 && e.sizeBytes() == 0 ? Effect.deletes(own) : Effect.sets(own);
+                yield e.objectCount() == 0 && e.sizeBytes() == 0
+                        ? Effect.deletes(own)
+                        : Effect.sets(own);
             }
             // The archive has no data keys, and bucket events have the state of buckets.
             case KeysRewrapped _,

@@ -6,7 +6,9 @@ public enum ReplicationStatus {
     PENDING,
     /** It is at the target. */
     COMPLETED,
-    /** The target rejected it, or it cannot be read. It is tried again, unless it is an exception. */
+    /**
+     * The target rejected it, or it cannot be read. It is tried again, unless it is an exception.
+     */
     FAILED,
     /** It came from another bucket, and is not replicated further. */
     REPLICA,

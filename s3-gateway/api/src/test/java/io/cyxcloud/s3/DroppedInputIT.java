@@ -141,7 +141,8 @@ class DroppedInputIT {
 
         complete(upload, part, 3); // a retry
         assertFails(404, () -> complete(upload, part.toBuilder().partNumber(2).build(), 3));
-        assertFails(404, () -> complete(upload, part.toBuilder().checksumCRC32("AAAAAA==").build(), 3));
+        assertFails(
+                404, () -> complete(upload, part.toBuilder().checksumCRC32("AAAAAA==").build(), 3));
         assertFails(400, () -> complete(upload, part, 99));
         assertFails(
                 400,

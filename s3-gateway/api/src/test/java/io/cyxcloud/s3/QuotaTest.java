@@ -66,7 +66,8 @@ class QuotaTest {
         Map<String, String> headers = new TreeMap<>(importHeaders);
         headers.put("host", "localhost");
         if (!importHeaders.isEmpty()) {
-            ProbedGateway.sign("PUT", "/open/" + key, headers, System.currentTimeMillis(), MemoryBackend.ROOT);
+            ProbedGateway.sign(
+                    "PUT", "/open/" + key, headers, System.currentTimeMillis(), MemoryBackend.ROOT);
         }
         RequestHead head = RequestHead.of("PUT", "/open/" + key, Headers.of(headers));
         assertThat(
@@ -101,7 +102,8 @@ class QuotaTest {
     @Test
     void importsAreCounted() throws IOException {
         S3Dispatcher gateway = gateway(new Quota(10, 2));
-        importHeaders = Map.of(ImportHeaders.TIME, "2020-01-01T00:00:00Z", ImportHeaders.AFTER, "none");
+        importHeaders =
+                Map.of(ImportHeaders.TIME, "2020-01-01T00:00:00Z", ImportHeaders.AFTER, "none");
         put(gateway, "a", "123456");
         rejected(gateway, "b", "12345", "6 bytes in 1 objects");
         put(gateway, "b", "");

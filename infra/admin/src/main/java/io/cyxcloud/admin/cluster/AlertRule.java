@@ -1,11 +1,11 @@
 package io.cyxcloud.admin.cluster;
 
-import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.admin.status.core.ClusterStatus;
 import io.cyxcloud.admin.status.core.DiskStatus;
 import io.cyxcloud.admin.status.core.HealthVerdict;
 import io.cyxcloud.admin.status.core.RedundancySummary;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
+import io.cyxcloud.events.integrity.Alert;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -98,7 +98,8 @@ enum AlertRule {
         for (Alert alert : status.alerts()) {
             AlertRule rule =
                     switch (alert.kind()) {
-                        case REPLICATION_FAILING, REPLICATION_EXCEPTIONS -> REPLICATION_NEEDS_OPERATOR;
+                        case REPLICATION_FAILING, REPLICATION_EXCEPTIONS ->
+                                REPLICATION_NEEDS_OPERATOR;
                         default -> NEEDS_OPERATOR;
                     };
             rule.add(all, true, alert.message());

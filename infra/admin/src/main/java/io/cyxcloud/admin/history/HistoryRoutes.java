@@ -252,7 +252,8 @@ public final class HistoryRoutes {
                         metadata.history().endsMs(),
                         request.printSteps());
         // Rejects an expired time.
-        PointInTimeRestore restore = plan.open(metadata, bucket, RestoreJob.quotas(cluster, bucket));
+        PointInTimeRestore restore =
+                plan.open(metadata, bucket, RestoreJob.quotas(cluster, bucket));
         String subject =
                 "%s/%s to %s"
                         .formatted(

@@ -229,7 +229,8 @@ public final class MigrationRoutes {
                                     .first(HeadBucket.ID_HEADER))) {
                 throw AdminException.invalid("a bucket cannot read through to itself");
             }
-            new BucketMigration(source, bucket, target, bucket, RunMode.COPY, request.delete(), ledger)
+            new BucketMigration(
+                            source, bucket, target, bucket, RunMode.COPY, request.delete(), ledger)
                     .prepareReadThrough();
         } catch (IOException e) {
             throw AdminException.conflict(
@@ -316,7 +317,8 @@ public final class MigrationRoutes {
                         description,
                         progress -> {
                             MigrationApi.Summary summary = compare(metadata, request, progress);
-                            return new Jobs.Outcome(summary.totals().problems() + " problems", summary);
+                            return new Jobs.Outcome(
+                                    summary.totals().problems() + " problems", summary);
                         });
     }
 

@@ -60,19 +60,20 @@ record ForkCreation(Metadata metadata, Credentials users, int bucketsPerUserMax)
                         .map(row -> new InitialSetting(row.setting(), row.document()))
                         .toList();
         long limit = users.quota(owner).bucketCountMax();
-        BucketReply reply = metadata.execute(
-                new BucketCommand.CreateBucket(
-                        new CommandId(UUID.randomUUID()),
-                        name,
-                        id,
-                        owner,
-                        source.location(),
-                        System.currentTimeMillis(),
-                        false,
-                        limit > 0 || owner.equals(RootCredentials.OWNER_ID)
-                                ? limit
-                                : bucketsPerUserMax,
-                        settings));
+        BucketReply reply =
+                metadata.execute(
+                        new BucketCommand.CreateBucket(
+                                new CommandId(UUID.randomUUID()),
+                                name,
+                                id,
+                                owner,
+                                source.location(),
+                                System.currentTimeMillis(),
+                                false,
+                                limit > 0 || owner.equals(RootCredentials.OWNER_ID)
+                                        ? limit
+                                        : bucketsPerUserMax,
+                                settings));
         if (reply instanceof BucketReply.BucketRejected rejected) {
             throw AdminException.conflict(
                     "cannot create the bucket: " + rejected.reason() + ": " + rejected.detail());

@@ -92,7 +92,8 @@ class ObjectLayoutsTest {
                             case "bucket" -> Optional.of(bucket);
                             case "find" ->
                                     new FoundVersion(
-                                            new ObjectRow(version, command, null, 0, true, 0, null, null),
+                                            new ObjectRow(
+                                                    version, command, null, 0, true, 0, null, null),
                                             null,
                                             true,
                                             null,

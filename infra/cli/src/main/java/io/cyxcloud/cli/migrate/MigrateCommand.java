@@ -160,7 +160,8 @@ public final class MigrateCommand {
 
     @Command(
             name = "detach",
-            description = "Compare buckets with their source again, and stop reading through to it.",
+            description =
+                    "Compare buckets with their source again, and stop reading through to it.",
             footer = {
                 "A bucket with problems stays attached. Each problem is listed: it names what the bucket would lack, or show differently, without its source.",
                 EXIT_CODES

@@ -110,7 +110,9 @@ public final class ReplicationCommand {
                         || now.state() == ReplicationProgress.State.PAUSED
                         || now.state() == ReplicationProgress.State.NO_RULES) {
                     print(job);
-                    return !isReached ? EXIT_FAILED : now.exceptionCount() > 0 ? EXIT_EXCEPTIONS : 0;
+                    return !isReached
+                            ? EXIT_FAILED
+                            : now.exceptionCount() > 0 ? EXIT_EXCEPTIONS : 0;
                 }
                 if (poll % POLLS_PER_REPORT == 0) {
                     print(job);

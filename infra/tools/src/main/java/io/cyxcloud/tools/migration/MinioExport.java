@@ -103,7 +103,10 @@ public final class MinioExport {
                 "users",
                 "",
                 "unlike in MinIO, a user may create buckets unless a policy denies s3:CreateBucket");
-        note("users", "", "unlike in MinIO, ListBuckets shows exactly the buckets that a user may use");
+        note(
+                "users",
+                "",
+                "unlike in MinIO, ListBuckets shows exactly the buckets that a user may use");
         MinioPolicy.COMMON_DIFFERENCES.forEach(text -> note("users", "", text));
         each(
                 "policy",

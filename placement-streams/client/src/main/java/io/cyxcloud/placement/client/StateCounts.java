@@ -131,7 +131,9 @@ public final class StateCounts implements AutoCloseable {
             String after = jobs.isEmpty() ? "" : jobs.getLast().id();
             page =
                     client.query(
-                            new FindJobs(prefix, after, false, PAGE_JOBS), JobsResponse.class, until);
+                            new FindJobs(prefix, after, false, PAGE_JOBS),
+                            JobsResponse.class,
+                            until);
             jobs.addAll(page.rows());
         } while (page.truncated());
         return jobs;

@@ -103,7 +103,8 @@ public record Clones(Metadata metadata) {
         return in(0, source, null).stream()
                 .map(CloneStatus::of)
                 .filter(one -> !one.id().isSnapshot() && one.state() != CloneState.DROPPED)
-                .filter(one -> !hasBucket(one) && metadata.size(List.of(one.id())).objectCount() > 0)
+                .filter(one ->
+                        !hasBucket(one) && metadata.size(List.of(one.id())).objectCount() > 0)
                 .map(Clone::name)
                 .toList();
     }

@@ -155,12 +155,15 @@ public final class PointInTimeRestore {
                 .gather(
                         Gatherers.mapConcurrent(
                                 KEYS_IN_FLIGHT_MAX,
-                                change -> Optional.ofNullable(undoKey(change, guard, hasSnapshots, dryRun))))
+                                change ->
+                                        Optional.ofNullable(
+                                                undoKey(change, guard, hasSnapshots, dryRun))))
                 .flatMap(Optional::stream)
                 .toList();
     }
 
-    private @Nullable RestoreStep undoKey(KeyChange change, Guard guard, boolean hasSnapshots, boolean dryRun) {
+    private @Nullable RestoreStep undoKey(
+            KeyChange change, Guard guard, boolean hasSnapshots, boolean dryRun) {
         String key = change.key();
         FoundVersion found = point.find(metadata, bucket, key);
         ObjectRow past = found.row();
@@ -245,10 +248,7 @@ public final class PointInTimeRestore {
      * because a replay may have a shorter history window.
      */
     private ObjectCommand.ForKey command(
-            String key,
-            FoundVersion found,
-            List<Annotation> annotations,
-            @Nullable String etag) {
+            String key, FoundVersion found, List<Annotation> annotations, @Nullable String etag) {
         ObjectRow past = found.row();
         var id = new CommandId(ids.get());
         WriteCondition condition = etag == null ? new IfAbsent() : new IfEtag(etag);

@@ -96,7 +96,9 @@ class QueryProtocolTest {
                         new ObjectIdentity(VERSION, 6),
                         ObjectContent.withoutParts("etag", Map.of(), body),
                         ObjectAttributes.DEFAULT);
-        var row = new ObjectRow(version, new CommandId(new UUID(0, 4)), null, 5, false, 7, null, null);
+        var row =
+                new ObjectRow(
+                        version, new CommandId(new UUID(0, 4)), null, 5, false, 7, null, null);
         return new StoredVersion(BUCKET, "key", row, removedMs);
     }
 }

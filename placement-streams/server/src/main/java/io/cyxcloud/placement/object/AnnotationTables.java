@@ -190,7 +190,9 @@ final class AnnotationTables {
         if (old != null && !old.equals(next)) {
             bytes -= total(command.bucket(), command.key(), old).sizeBytes();
         }
-        if (next != null && !next.equals(old) && before.versions().stream().anyMatch(one -> one.id().equals(next))) {
+        if (next != null
+                && !next.equals(old)
+                && before.versions().stream().anyMatch(one -> one.id().equals(next))) {
             bytes += total(command.bucket(), command.key(), next).sizeBytes();
         }
         return new StoredSize(0, bytes);

@@ -161,10 +161,7 @@ final class BodyTables {
     private void retainFormerEntry(
             BucketId bucket, String key, ObjectRow row, CommandTimestamp at) {
         if (row.version().body() instanceof Packed entry) {
-            history.retain(
-                    ObjectKeys.formerEntry(bucket, key, entry, row.id()),
-                    new byte[0],
-                    at);
+            history.retain(ObjectKeys.formerEntry(bucket, key, entry, row.id()), new byte[0], at);
         }
     }
 }

@@ -124,10 +124,16 @@ final class ClonePurge {
         }
         if (!decision.events().isEmpty()
                 || (entries.isEmpty()
-                        && Stream.concat(Stream.of(purge.bucket().retained()), deletedRelatives().stream())
+                        && Stream.concat(
+                                        Stream.of(purge.bucket().retained()),
+                                        deletedRelatives().stream())
                                 .map(this::in)
                                 .allMatch(other ->
-                                        PurgeDecider.purgeRetained(tables.load(other), other, Set.of(), expiryMs)
+                                        PurgeDecider.purgeRetained(
+                                                        tables.load(other),
+                                                        other,
+                                                        Set.of(),
+                                                        expiryMs)
                                                 .isEmpty()))) {
             return decision;
         }
@@ -187,7 +193,9 @@ final class ClonePurge {
         PurgeObject other = in(bucket);
         ObjectState state = tables.load(other);
         effects.apply(
-                other, state, PurgeDecider.purgeRetained(state, other, named, effects.at().logMs()));
+                other,
+                state,
+                PurgeDecider.purgeRetained(state, other, named, effects.at().logMs()));
     }
 
     private Set<BucketId> deletedRelatives() {

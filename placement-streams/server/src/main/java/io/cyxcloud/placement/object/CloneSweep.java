@@ -72,7 +72,8 @@ record CloneSweep(Rows rows, ObjectTables tables) {
             Bytes at = row.getKey();
             boolean hasPurged = false;
             if (at.get()[0] == 'w') {
-                hasPurged = purgeSpared(clone.id(), ObjectKeys.escapedKey(at, 0), sharing.effects());
+                hasPurged =
+                        purgeSpared(clone.id(), ObjectKeys.escapedKey(at, 0), sharing.effects());
                 rows.drop(at);
             } else {
                 Entry entry = Entry.of(at, row.getValue());
@@ -82,7 +83,9 @@ record CloneSweep(Rows rows, ObjectTables tables) {
                 }
             }
             // A command can record only one pending purge.
-            if (hasPurged || isFull(sharing) || (page.size() == ROWS_MAX && at.equals(page.lastKey()))) {
+            if (hasPurged
+                    || isFull(sharing)
+                    || (page.size() == ROWS_MAX && at.equals(page.lastKey()))) {
                 rows.putBytes(cursorKey(clone), at.get());
                 return;
             }
@@ -100,9 +103,20 @@ record CloneSweep(Rows rows, ObjectTables tables) {
             return false;
         }
         RequestOrigin origin = RequestOrigin.CLONES;
-        var purge = new PurgeObject(new CommandId(id.value()), fork, key, null, origin.principal(), false, origin);
+        var purge =
+                new PurgeObject(
+                        new CommandId(id.value()),
+                        fork,
+                        key,
+                        null,
+                        origin.principal(),
+                        false,
+                        origin);
         ObjectState state = tables.load(purge);
-        effects.apply(purge, state, PurgeDecider.purgeRetained(state, purge, Set.of(id), effects.at().logMs()));
+        effects.apply(
+                purge,
+                state,
+                PurgeDecider.purgeRetained(state, purge, Set.of(id), effects.at().logMs()));
         return true;
     }
 

@@ -174,9 +174,7 @@ final class CloneTables {
     @Nullable VersionId spared(BucketId fork, String key) {
         byte[] mark = rows.findBytes(ObjectKeys.ofKey('w', fork, key));
         ObjectRow row = mark == null || mark.length == 0 ? null : versions.current(fork, key);
-        return row != null && Arrays.equals(mark, bytes(row.id()))
-                ? row.id()
-                : null;
+        return row != null && Arrays.equals(mark, bytes(row.id())) ? row.id() : null;
     }
 
     private static byte[] bytes(VersionId id) {

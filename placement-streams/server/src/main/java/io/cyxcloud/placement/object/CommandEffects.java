@@ -56,7 +56,9 @@ final class CommandEffects {
         if (!change.equals(StoredSize.NONE)) {
             StoredSize size = tables.sizes().shared(bucket).plus(change);
             tables.sizes().putShared(bucket, size);
-            events.add(new SharedSizeChanged(bucket, position.partition(), size.objectCount(), size.sizeBytes()));
+            events.add(
+                    new SharedSizeChanged(
+                            bucket, position.partition(), size.objectCount(), size.sizeBytes()));
         }
     }
 

@@ -95,7 +95,8 @@ record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects
         ObjectRow row = object.row();
         BucketId hidden = entry.source().retained();
         VersionId id = SharedObjects.derivedId(hidden.value(), row.id(), entry.sequence());
-        ObjectRow retained = SharedObjects.renamed(row, id, entry.sequence(), effects.at().timeMs());
+        ObjectRow retained =
+                SharedObjects.renamed(row, id, entry.sequence(), effects.at().timeMs());
         long sizeBytes = commit(hidden, entry.key(), retained, object);
         return new RetainedRow(id, object.stored(), row.name(), sizeBytes, false);
     }
@@ -168,7 +169,9 @@ record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects
 
     /** Replaces an entry, or removes it if {@code after} is null, and updates the source's size. */
     void write(Entry before, @Nullable Entry after) {
-        var change = new StoredSize(0, (after == null ? 0 : after.chargedBytes()) - before.chargedBytes());
+        var change =
+                new StoredSize(
+                        0, (after == null ? 0 : after.chargedBytes()) - before.chargedBytes());
         sizes.add(before.source(), change, StoredSize.NONE);
         effects.addSharedSize(before.source(), change);
         clones.write(before, after);

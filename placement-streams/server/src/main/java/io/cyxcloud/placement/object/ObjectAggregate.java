@@ -1,7 +1,5 @@
 package io.cyxcloud.placement.object;
 
-import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
-
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
@@ -161,7 +159,8 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         }
         if (writer == Writer.MIGRATION && sent instanceof ForKey write) {
             decision =
-                    ClaimDecider.guardPurged(decision, history.purgedMs(write.bucket(), write.key()));
+                    ClaimDecider.guardPurged(
+                            decision, history.purgedMs(write.bucket(), write.key()));
         }
         List<ObjectEvent> events = decision.events();
         ObjectState before = tables.withRemovedAnnotations(command, loaded, events);

@@ -279,9 +279,16 @@ public final class ObjectTables {
             Bytes family = ObjectKeys.ofFamily(table, member);
             for (Bytes from = family; from != null; ) {
                 List<BucketId> next =
-                        rows.list(from, StoreKeys.after(family), 1, (at, _) -> ObjectKeys.bucketOf(at));
+                        rows.list(
+                                from,
+                                StoreKeys.after(family),
+                                1,
+                                (at, _) -> ObjectKeys.bucketOf(at));
                 found.addAll(next);
-                from = next.isEmpty() ? null : StoreKeys.after(ObjectKeys.ofBucket(table, next.getFirst()));
+                from =
+                        next.isEmpty()
+                                ? null
+                                : StoreKeys.after(ObjectKeys.ofBucket(table, next.getFirst()));
             }
         }
         found.removeIf(bucket -> fence(bucket.visible()) == null || !isEmpty(bucket.visible()));

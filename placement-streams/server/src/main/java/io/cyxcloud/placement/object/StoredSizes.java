@@ -51,7 +51,9 @@ final class StoredSizes {
         rows.putBytes(ObjectKeys.storedSize(bucket), next.put(known).array());
     }
 
-    /** Returns the part of the size that has no rows in the bucket; see {@link SharedSizeChanged}. */
+    /**
+     * Returns the part of the size that has no rows in the bucket; see {@link SharedSizeChanged}.
+     */
     StoredSize shared(BucketId bucket) {
         return read(row(bucket).position(SHARED_OFFSET));
     }

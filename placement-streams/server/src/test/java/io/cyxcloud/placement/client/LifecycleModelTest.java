@@ -146,7 +146,8 @@ class LifecycleModelTest {
         assertThat(
                         metadata.execute(
                                 new CreateBucket(
-                                        command(), name, bucket.id, "me", "", nowMs, lock, 0, List.of())))
+                                        command(), name, bucket.id, "me", "", nowMs, lock, 0,
+                                        List.of())))
                 .isInstanceOf(BucketDone.class);
         bucket.versioning = lock ? BucketVersioning.ENABLED : BucketVersioning.UNVERSIONED;
         return bucket;

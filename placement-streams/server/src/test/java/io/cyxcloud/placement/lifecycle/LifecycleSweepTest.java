@@ -42,7 +42,16 @@ class LifecycleSweepTest {
                 new RoutedMetadata(placement.queries(), placement, Duration.ofSeconds(10))) {
             var _ =
                     metadata.execute(
-                            new CreateBucket(command(), "b", Given.BUCKET, "me", "", 1, false, 0, List.of()));
+                            new CreateBucket(
+                                    command(),
+                                    "b",
+                                    Given.BUCKET,
+                                    "me",
+                                    "",
+                                    1,
+                                    false,
+                                    0,
+                                    List.of()));
             for (int i = 0; i < OBJECTS; i++) {
                 String key = (i % 2 == 0 ? "gone/" : "kept/") + i;
                 var _ =

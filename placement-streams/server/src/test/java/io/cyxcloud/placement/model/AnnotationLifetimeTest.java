@@ -382,7 +382,8 @@ final class AnnotationLifetimeTest {
         BucketId snapshot = clones.snapshot(at.bucket, "s");
         assertThat(at.metadata.size(List.of(fork))).isEqualTo(annotated);
 
-        at.metadata.execute(new TagObject(at.command(), fork, "k", null, Map.of("a", "b"), at.nowMs));
+        at.metadata.execute(
+                new TagObject(at.command(), fork, "k", null, Map.of("a", "b"), at.nowMs));
         assertThat(at.metadata.size(List.of(fork))).isEqualTo(annotated);
         deleteVersion(original);
         assertThat(at.metadata.size(List.of(at.bucket)))
@@ -393,7 +394,8 @@ final class AnnotationLifetimeTest {
 
     private void deleteVersion(ObjectRow row) {
         at.metadata.execute(
-                new DeleteObject(at.command(), at.bucket, "k", new Always(), at.nowMs, row.name(), false));
+                new DeleteObject(
+                        at.command(), at.bucket, "k", new Always(), at.nowMs, row.name(), false));
     }
 
     @Test

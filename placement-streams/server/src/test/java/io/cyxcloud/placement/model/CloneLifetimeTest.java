@@ -152,12 +152,20 @@ final class CloneLifetimeTest {
                 key ->
                         at.metadata.execute(
                                 new PurgeObject(
-                                        at.command(), deletesSource ? fork : at.bucket, key, null, "test", false, RequestOrigin.UNKNOWN));
+                                        at.command(),
+                                        deletesSource ? fork : at.bucket,
+                                        key,
+                                        null,
+                                        "test",
+                                        false,
+                                        RequestOrigin.UNKNOWN));
         if (isSecondPurge) {
             keys.forEach(purge);
         }
         keys.forEach(key ->
-                at.metadata.execute(new DeleteObject(at.command(), deleted, key, new Always(), at.nowMs, null, false)));
+                at.metadata.execute(
+                        new DeleteObject(
+                                at.command(), deleted, key, new Always(), at.nowMs, null, false)));
         at.broadcast(() -> new FenceBucket(at.command(), deleted, new DeletionId(deleted.value())));
         if (!deletesSource) {
             clones.drop(at.bucket, fork);

@@ -366,10 +366,14 @@ final class CloneModelTest {
         for (ListedVersion one : versions(bucket)) {
             ObjectRow row = at.metadata.find(bucket, one.key(), one.name()).row();
             if (row != null) {
-                sizeBytes += committed.getOrDefault(row.id(), 0L) + annotations.getOrDefault(row.id(), 0L);
+                sizeBytes +=
+                        committed.getOrDefault(row.id(), 0L)
+                                + annotations.getOrDefault(row.id(), 0L);
             }
         }
-        assertThat(at.metadata.size(List.of(bucket)).sizeBytes()).as("seed %d", seed).isEqualTo(sizeBytes);
+        assertThat(at.metadata.size(List.of(bucket)).sizeBytes())
+                .as("seed %d", seed)
+                .isEqualTo(sizeBytes);
     }
 
     /** Compares every member with the model, and returns the streams that they refer to. */

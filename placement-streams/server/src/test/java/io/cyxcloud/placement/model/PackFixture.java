@@ -206,7 +206,11 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     }
 
     ObjectReply put(
-            BucketId into, String key, ObjectBody body, long restoredFromMs, @Nullable CopyLease lease) {
+            BucketId into,
+            String key,
+            ObjectBody body,
+            long restoredFromMs,
+            @Nullable CopyLease lease) {
         var version =
                 new ObjectVersion(
                         new ObjectIdentity(new VersionId(Given.id(++idCount)), nowMs),
@@ -244,7 +248,9 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                 });
     }
 
-    /** Folds the object commands again with another history window, and returns the rows of tables. */
+    /**
+     * Folds the object commands again with another history window, and returns the rows of tables.
+     */
     List<Map<String, String>> replay(Path directory, long horizonMs, String tables) {
         List<Map<String, String>> rows = new ArrayList<>();
         for (int i = 0; i < OBJECT_PARTITIONS; i++) {

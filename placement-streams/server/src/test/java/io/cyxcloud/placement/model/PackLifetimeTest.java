@@ -242,7 +242,9 @@ final class PackLifetimeTest {
         assertThat(at.chunks.rows("MP")).isEmpty();
     }
 
-    /** What happens to the old pack between a move and the command of a restore that it overtook. */
+    /**
+     * What happens to the old pack between a move and the command of a restore that it overtook.
+     */
     enum OldPack {
         STAYS,
         EXPIRES,
@@ -292,12 +294,19 @@ final class PackLifetimeTest {
                     at.metadata.relocate(List.of(version.relocateTo(at.command(), streamed)));
                     at.metadata.execute(
                             new DeleteObject(
-                                    at.command(), at.bucket, "key", new Always(), at.nowMs, version.row().name(), false));
+                                    at.command(),
+                                    at.bucket,
+                                    "key",
+                                    new Always(),
+                                    at.nowMs,
+                                    version.row().name(),
+                                    false));
                     at.advance(20);
                     assertThat(at.deleted).containsExactly(old);
                 });
 
-        assertThat(at.current("key").version().body().firstStream()).isEqualTo(streamed.firstStream());
+        assertThat(at.current("key").version().body().firstStream())
+                .isEqualTo(streamed.firstStream());
     }
 
     @Test

@@ -176,7 +176,8 @@ final class PackModelTest {
         dropExpiredSamples();
         if (!samples.isEmpty()) {
             Sample then = samples.get(random.nextInt(samples.size()));
-            CopyLease lease = at.metadata.findAsOf(at.bucket, then.key(), then.timeMs()).copyLease();
+            CopyLease lease =
+                    at.metadata.findAsOf(at.bucket, then.key(), then.timeMs()).copyLease();
             ObjectBody body =
                     read(then).version().body().withLease(then.timeMs() + PackFixture.HORIZON_MS);
             unreliably(() -> at.put(at.bucket, then.key(), body, then.timeMs(), lease));

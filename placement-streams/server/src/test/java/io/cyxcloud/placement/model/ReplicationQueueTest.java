@@ -120,7 +120,9 @@ final class ReplicationQueueTest {
             at.putPack("k");
             record(
                     at.current("k"),
-                    seen -> seen.with(ReplicationStatus.FAILED, seen.revision()).withException("no"));
+                    seen ->
+                            seen.with(ReplicationStatus.FAILED, seen.revision())
+                                    .withException("no"));
         }
         at.objects.forEach(FoldTask::restart);
         assertThat(queued()).isEmpty();
@@ -280,7 +282,8 @@ final class ReplicationQueueTest {
                         .getFirst()
                         .name();
         at.metadata.execute(
-                new DeleteObject(at.command(), at.bucket, "k", new Always(), at.nowMs, newest, false));
+                new DeleteObject(
+                        at.command(), at.bucket, "k", new Always(), at.nowMs, newest, false));
     }
 
     private void complete(ObjectRow row) {
@@ -300,7 +303,9 @@ final class ReplicationQueueTest {
     }
 
     private List<Long> queued() {
-        return pages().flatMap(page -> page.versions().stream()).map(Unreplicated::sinceMs).toList();
+        return pages().flatMap(page -> page.versions().stream())
+                .map(Unreplicated::sinceMs)
+                .toList();
     }
 
     private long exceptionCount() {

@@ -44,7 +44,8 @@ public final class SystemObjectWriter {
         this(backend, new QuotaEnforcer(backend.metadata(), backend.credentials()), task, null);
     }
 
-    private SystemObjectWriter(Backend backend, QuotaEnforcer quotas, String task, @Nullable Acl acl) {
+    private SystemObjectWriter(
+            Backend backend, QuotaEnforcer quotas, String task, @Nullable Acl acl) {
         this.quotas = quotas;
         this.task = task;
         this.backend = backend;
@@ -67,8 +68,8 @@ public final class SystemObjectWriter {
     /**
      * Writes an object.
      *
-     * @param lengthBytes the body length, or {@link RequestBody#UNKNOWN_LENGTH}
-     *     to read until the end
+     * @param lengthBytes the body length, or {@link RequestBody#UNKNOWN_LENGTH} to read until the
+     *     end
      * @throws io.cyxcloud.s3.protocol.core.S3Exception if the write is rejected
      */
     public ObjectVersion write(

@@ -43,7 +43,10 @@ record ClaimCheck(RemoteBucket source, RemoteBucket target) {
         return head == null
                 ? null
                 : VersionReader.read(
-                                bucket, RemoteBucket.described(key, null, head), head, COMPARED::contains)
+                                bucket,
+                                RemoteBucket.described(key, null, head),
+                                head,
+                                COMPARED::contains)
                         .requireReadable();
     }
 

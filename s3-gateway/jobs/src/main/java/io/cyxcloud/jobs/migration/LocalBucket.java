@@ -79,7 +79,9 @@ public record LocalBucket(Metadata metadata, KeyRing keys, @Nullable BucketRow r
                         BucketSetting.QUOTA,
                         QuotaDocument.of(
                                 new Quota(
-                                        sizeBytesMax, before.objectCountMax(), before.bucketCountMax())),
+                                        sizeBytesMax,
+                                        before.objectCountMax(),
+                                        before.bucketCountMax())),
                         System.currentTimeMillis(),
                         bucket.bucket());
         if (metadata.execute(command) instanceof BucketRejected rejected) {

@@ -52,7 +52,9 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
                     "lifecycle",
                     "quota");
 
-    /** A read-through gets these at the end of its first run, because they would hinder the copy. */
+    /**
+     * A read-through gets these at the end of its first run, because they would hinder the copy.
+     */
     private static final Set<String> LATE = Set.of("lifecycle", "quota");
 
     /** Each names something of the source, such as a queue, if it has such an element. */

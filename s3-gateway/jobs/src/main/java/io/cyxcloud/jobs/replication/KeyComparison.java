@@ -87,8 +87,7 @@ final class KeyComparison {
     }
 
     /** Records how a copy differs. Clients may have written at the target, so nothing is undone. */
-    void check(ListedVersion version, String remoteId, Set<Attribute> changed)
-            throws IOException {
+    void check(ListedVersion version, String remoteId, Set<Attribute> changed) throws IOException {
         String exception = "";
         if (!changed.isEmpty()) {
             exception = "its copy differs in the " + RemoteVersion.labels(changed);

@@ -121,7 +121,11 @@ final class KeyReplication {
         if (isPermanent) {
             progress.except(version, String.valueOf(cause.getMessage()));
         } else {
-            progress.conclude(version, ReplicationStatus.FAILED, "", stateOf(progress.updated(version)).current());
+            progress.conclude(
+                    version,
+                    ReplicationStatus.FAILED,
+                    "",
+                    stateOf(progress.updated(version)).current());
         }
         return !isPermanent;
     }
@@ -273,7 +277,8 @@ final class KeyReplication {
         } catch (IOException e) {
             if (newest != null && isLate && appendedId == null && Refusals.isPermanent(e)) {
                 // Nothing was written, so the first copy stays the newest, and regains its grants.
-                progress.received(newest, ReplicationStatus.PENDING, stateOf(newest).remoteVersion());
+                progress.received(
+                        newest, ReplicationStatus.PENDING, stateOf(newest).remoteVersion());
             }
             throw e;
         }

@@ -107,7 +107,9 @@ record ReplicaWriter(KeyReplication.Link link) {
         return Optional.of(changed);
     }
 
-    /** Returns whether reading the key at the target has the same result as reading this version. */
+    /**
+     * Returns whether reading the key at the target has the same result as reading this version.
+     */
     boolean isCurrent(ListedVersion version, String remoteId) throws IOException {
         ListedKeyVersion current = current(version.key());
         if (current == null || version.deleteMarker()) {

@@ -151,7 +151,8 @@ public record ReplicationProgress(
 
     private String describeExceptions() {
         return exceptions.stream()
-                .map(one -> "%s (version %s): %s".formatted(one.key(), one.versionId(), one.reason()))
+                .map(one ->
+                        "%s (version %s): %s".formatted(one.key(), one.versionId(), one.reason()))
                 .collect(
                         Collectors.joining(
                                 "; ",

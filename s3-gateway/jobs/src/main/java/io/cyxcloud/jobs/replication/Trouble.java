@@ -22,7 +22,8 @@ public record Trouble(long failingSinceMs, long exceptionCount) {
 
     /** Returns the successor of this value after a look at the queues. */
     Trouble next(boolean isFailing, long exceptions, long nowMs) {
-        return new Trouble(!isFailing ? 0 : failingSinceMs > 0 ? failingSinceMs : nowMs, exceptions);
+        return new Trouble(
+                !isFailing ? 0 : failingSinceMs > 0 ? failingSinceMs : nowMs, exceptions);
     }
 
     /** Returns the alerts of a replication job. They name no keys, which not everyone may see. */

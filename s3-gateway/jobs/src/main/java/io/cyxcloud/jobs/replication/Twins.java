@@ -41,7 +41,9 @@ final class Twins {
 
     /** Returns whether a listing may have the twin, but lacks the copy that it must follow. */
     static boolean isStale(
-            ListedVersion version, @Nullable ListedVersion previous, List<ListedKeyVersion> atTarget) {
+            ListedVersion version,
+            @Nullable ListedVersion previous,
+            List<ListedKeyVersion> atTarget) {
         if (previous == null) {
             return false;
         }

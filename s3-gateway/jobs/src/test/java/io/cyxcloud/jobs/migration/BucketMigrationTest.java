@@ -64,7 +64,8 @@ class BucketMigrationTest {
             """
             <ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault>
             <SSEAlgorithm>aws:kms</SSEAlgorithm><KMSMasterKeyID>arn:aws:kms:%s</KMSMasterKeyID>
-            </ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>""";
+            </ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>\
+            """;
 
     private final Metadata metadata = new InMemoryPlacement().metadata();
     private final JobStore jobs = new JobStore(metadata);
@@ -124,7 +125,8 @@ class BucketMigrationTest {
     void aKeyFollowsTheSourceAfterARefusedWrite() throws IOException {
         minio.put("k", "old");
         attach();
-        assertThat(status(request("PUT", "k").withHeaders(Map.of("if-none-match", "*")))).isEqualTo(412);
+        assertThat(status(request("PUT", "k").withHeaders(Map.of("if-none-match", "*"))))
+                .isEqualTo(412);
         minio.put("k", "new");
 
         assertThat(read("k")).isEqualTo("new");
@@ -179,7 +181,9 @@ class BucketMigrationTest {
         write("a//b", "here");
 
         assertThat(read("a//b")).isEqualTo("here");
-        assertThat(client.read(request("GET", "").with("prefix", "a//"))).asString(UTF_8).contains("<Key>a//b<");
+        assertThat(client.read(request("GET", "").with("prefix", "a//")))
+                .asString(UTF_8)
+                .contains("<Key>a//b<");
         assertThat(problems(RunMode.VERIFY_CONTENT)).isEmpty();
     }
 
@@ -201,7 +205,8 @@ class BucketMigrationTest {
         assertThat(status(request("GET", "sse-c"))).isEqualTo(409);
         assertThat(status(request("DELETE", "sse-c"))).isEqualTo(409);
         minio.failWith(403);
-        for (S3Request one : List.of(request("GET", "k"), request("PUT", "k"), request("GET", ""))) {
+        for (S3Request one :
+                List.of(request("GET", "k"), request("PUT", "k"), request("GET", ""))) {
             assertThat(status(one)).isEqualTo(409);
         }
         minio.failWith(404);
@@ -279,7 +284,9 @@ class BucketMigrationTest {
         minio.put("k", "secret");
         assertThat(problems(RunMode.COPY)).isEmpty();
         assertThat(problems(RunMode.VERIFY_CONTENT)).isEmpty();
-        assertThat(client.call(request("HEAD", "k")).first("x-amz-server-side-encryption-aws-kms-key-id"))
+        assertThat(
+                        client.call(request("HEAD", "k"))
+                                .first("x-amz-server-side-encryption-aws-kms-key-id"))
                 .isEqualTo("known");
     }
 
@@ -291,11 +298,14 @@ class BucketMigrationTest {
                 <LifecycleConfiguration><Rule><ID>r</ID><Status>Enabled</Status>
                 <Filter><Prefix></Prefix></Filter><Expiration><Days>3</Days>
                 <ExpiredObjectAllVersions>true</ExpiredObjectAllVersions></Expiration></Rule>
-                </LifecycleConfiguration>""");
+                </LifecycleConfiguration>\
+                """);
         for (RunMode mode : List.of(RunMode.COPY, RunMode.VERIFY_METADATA)) {
             assertThat(problems(mode).get("")).contains("ExpiredObjectAllVersions");
         }
-        assertThat(client.read(request("GET", "").with("lifecycle", ""))).asString(UTF_8).contains("<Days>3<");
+        assertThat(client.read(request("GET", "").with("lifecycle", "")))
+                .asString(UTF_8)
+                .contains("<Days>3<");
     }
 
     /** Runs over the bucket, and returns the only problem of each key. */
@@ -315,7 +325,8 @@ class BucketMigrationTest {
 
     private void purge(String key) {
         var id = new CommandId(UUID.randomUUID());
-        metadata.execute(new PurgeObject(id, bucket, key, null, "me", false, RequestOrigin.UNKNOWN));
+        metadata.execute(
+                new PurgeObject(id, bucket, key, null, "me", false, RequestOrigin.UNKNOWN));
     }
 
     private void attach() {
@@ -331,7 +342,13 @@ class BucketMigrationTest {
     }
 
     private RawS3Client connect() {
-        return new RemoteStore("http://127.0.0.1:" + gateway.port(), "us-east-1", "key", "secret", null, null)
+        return new RemoteStore(
+                        "http://127.0.0.1:" + gateway.port(),
+                        "us-east-1",
+                        "key",
+                        "secret",
+                        null,
+                        null)
                 .open();
     }
 
@@ -357,6 +374,7 @@ class BucketMigrationTest {
     }
 
     private static <T> T stub(Class<T> type, InvocationHandler handler) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 }

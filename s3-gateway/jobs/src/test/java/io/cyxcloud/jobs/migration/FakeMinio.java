@@ -19,8 +19,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * An unversioned bucket with one page of small objects, which responds as MinIO 2025-01 was seen to.
- * Thread-safe.
+ * An unversioned bucket with one page of small objects, which responds as MinIO 2025-01 was seen
+ * to. Thread-safe.
  */
 final class FakeMinio implements AutoCloseable {
     static final String BUCKET = "live";
@@ -28,7 +28,8 @@ final class FakeMinio implements AutoCloseable {
     private record Stored(String content, long modifiedMs, String tag) {
         String etag() {
             return HexFormat.of()
-                    .formatHex(MessageDigests.md5().digest(content.getBytes(StandardCharsets.UTF_8)));
+                    .formatHex(
+                            MessageDigests.md5().digest(content.getBytes(StandardCharsets.UTF_8)));
         }
     }
 
@@ -75,7 +76,8 @@ final class FakeMinio implements AutoCloseable {
         String path = exchange.getRequestURI().getPath();
         String key = path.replaceFirst("^/[^/]*/?", "");
         Map<String, String> query = new TreeMap<>();
-        for (String pair : Objects.toString(exchange.getRequestURI().getQuery(), "").split("&", 0)) {
+        for (String pair :
+                Objects.toString(exchange.getRequestURI().getQuery(), "").split("&", 0)) {
             query.put(pair.replaceFirst("=.*", ""), pair.replaceFirst("[^=]*=?", ""));
         }
         query.remove("");
@@ -95,12 +97,20 @@ final class FakeMinio implements AutoCloseable {
         } else if (query.containsKey("list-type")) {
             send(exchange, 200, listing(prefix, after));
         } else if (key.isEmpty()) {
-            respond(exchange, query.isEmpty() ? "" : settings.get(query.keySet().iterator().next()), 404);
+            respond(
+                    exchange,
+                    query.isEmpty() ? "" : settings.get(query.keySet().iterator().next()),
+                    404);
         } else if (object == null) {
             fail(exchange, 404, "NoSuchKey");
         } else if (query.containsKey("tagging")) {
             String tag = "<Tag><Key>t</Key><Value>" + object.tag + "</Value></Tag>";
-            send(exchange, 200, "<Tagging><TagSet>" + (object.tag.isEmpty() ? "" : tag) + "</TagSet></Tagging>");
+            send(
+                    exchange,
+                    200,
+                    "<Tagging><TagSet>"
+                            + (object.tag.isEmpty() ? "" : tag)
+                            + "</TagSet></Tagging>");
         } else {
             exchange.getResponseHeaders().set("ETag", '"' + object.etag() + '"');
             exchange.getResponseHeaders().set("Content-Type", "text/x");

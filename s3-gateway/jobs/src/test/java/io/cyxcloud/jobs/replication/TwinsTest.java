@@ -61,8 +61,20 @@ class TwinsTest {
     private static ListedVersion version(long sequence, long modifiedMs, boolean isMarker) {
         var id = new VersionId(new UUID(1, sequence));
         return new ListedVersion(
-                "k", id, sequence, false, false, isMarker, 1, "e", modifiedMs, "", null, null,
-                false, null);
+                "k",
+                id,
+                sequence,
+                false,
+                false,
+                isMarker,
+                1,
+                "e",
+                modifiedMs,
+                "",
+                null,
+                null,
+                false,
+                null);
     }
 
     private static ListedVersion received(ListedVersion version, String id) {

@@ -57,7 +57,12 @@ class RestoreQuotaTest {
         if (!ofOwner) {
             metadata.execute(
                     new ConfigureBucket(
-                            command(), "b", BucketSetting.QUOTA, QuotaDocument.of(QUOTA), 0, bucket));
+                            command(),
+                            "b",
+                            BucketSetting.QUOTA,
+                            QuotaDocument.of(QUOTA),
+                            0,
+                            bucket));
         }
         Map<String, Point> existed = new TreeMap<>();
         for (String key : List.of("a", "b", "c", "d")) {
@@ -89,7 +94,13 @@ class RestoreQuotaTest {
 
     private Outcome restore(String key, Point to, Quota ownerQuota) {
         PointInTimeRestore restore =
-                new RestorePlan(to, key, key, RequestOrigin.UNKNOWN, metadata.history().endsMs(), false)
+                new RestorePlan(
+                                to,
+                                key,
+                                key,
+                                RequestOrigin.UNKNOWN,
+                                metadata.history().endsMs(),
+                                false)
                         .open(
                                 metadata,
                                 metadata.bucket("b").orElseThrow(),
@@ -108,11 +119,13 @@ class RestoreQuotaTest {
                         new ObjectIdentity(id, nowMs.get()),
                         ObjectContent.withoutParts(id.toString(), Map.of(), body),
                         ObjectAttributes.DEFAULT);
-        metadata.execute(CommitObject.withoutAnnotations(command(), bucket, key, version, new Always()));
+        metadata.execute(
+                CommitObject.withoutAnnotations(command(), bucket, key, version, new Always()));
     }
 
     private void delete(String key) {
-        metadata.execute(new DeleteObject(command(), bucket, key, new Always(), nowMs.get(), null, false));
+        metadata.execute(
+                new DeleteObject(command(), bucket, key, new Always(), nowMs.get(), null, false));
     }
 
     private static CommandId command() {

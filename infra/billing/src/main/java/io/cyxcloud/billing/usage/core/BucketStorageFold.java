@@ -82,7 +82,11 @@ final class BucketStorageFold {
             case PartCommitted(var bucket, _, var upload, var part, _) -> {
                 byte[] max = row(PART_NUMBER_MAX, bytes(upload.value()), 0);
                 sizes.put(max, Math.max(sizes.get(max), part.number()));
-                setSize(bucket, row(PART, bytes(upload.value()), part.number()), part.sizeBytes(), atMs);
+                setSize(
+                        bucket,
+                        row(PART, bytes(upload.value()), part.number()),
+                        part.sizeBytes(),
+                        atMs);
             }
             case AnnotationsChanged changed -> {
                 byte[] object = RecordKeys.ofObject(changed.bucket(), changed.key());

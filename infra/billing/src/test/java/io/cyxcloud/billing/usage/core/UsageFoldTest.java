@@ -153,7 +153,17 @@ class UsageFoldTest {
                         ObjectContent.withoutParts("e", Map.of(), new Inline(key, Bytes.EMPTY, 7)),
                         ObjectAttributes.DEFAULT);
 
-        fold.apply(new ObjectCommitted(command, bucket.retained(), "k", version, null, 1, false, RequestOrigin.CLONES), 0);
+        fold.apply(
+                new ObjectCommitted(
+                        command,
+                        bucket.retained(),
+                        "k",
+                        version,
+                        null,
+                        1,
+                        false,
+                        RequestOrigin.CLONES),
+                0);
         fold.apply(new SharedSizeChanged(bucket, 0, 1, 100), 0);
         fold.apply(new SharedSizeChanged(bucket, 1, 1, 10), 0);
         fold.apply(new SharedSizeChanged(bucket, 0, 0, 0), 3_600_000);

@@ -60,7 +60,14 @@ public record ObjectRow(
 
     public ObjectRow withVersion(ObjectVersion newVersion) {
         return new ObjectRow(
-                newVersion, lastCommand, fromUpload, sequence, nullVersion, sinceMs, replication, completion);
+                newVersion,
+                lastCommand,
+                fromUpload,
+                sequence,
+                nullVersion,
+                sinceMs,
+                replication,
+                completion);
     }
 
     public ObjectRow withBody(ObjectBody body) {
@@ -69,17 +76,38 @@ public record ObjectRow(
 
     public ObjectRow withSince(long nowMs) {
         return new ObjectRow(
-                version, lastCommand, fromUpload, sequence, nullVersion, nowMs, replication, completion);
+                version,
+                lastCommand,
+                fromUpload,
+                sequence,
+                nullVersion,
+                nowMs,
+                replication,
+                completion);
     }
 
     @Override
     public ObjectRow withReplication(ReplicationState value) {
         return new ObjectRow(
-                version, lastCommand, fromUpload, sequence, nullVersion, sinceMs, value, completion);
+                version,
+                lastCommand,
+                fromUpload,
+                sequence,
+                nullVersion,
+                sinceMs,
+                value,
+                completion);
     }
 
     public ObjectRow withCompletion(Bytes value) {
         return new ObjectRow(
-                version, lastCommand, fromUpload, sequence, nullVersion, sinceMs, replication, value);
+                version,
+                lastCommand,
+                fromUpload,
+                sequence,
+                nullVersion,
+                sinceMs,
+                replication,
+                value);
     }
 }

@@ -330,7 +330,8 @@ public final class ObjectFold {
             return after;
         }
         if (former.sequence() < newest.sequence()) {
-            return ReplicationState.orNone(former.replication()).current() == CurrentAtTarget.ASSUMED
+            return ReplicationState.orNone(former.replication()).current()
+                            == CurrentAtTarget.ASSUMED
                     ? after
                     : updateReplication(
                             after,

@@ -77,8 +77,7 @@ public final class SharedObjects {
      * Returns an object that clients and policies know by another version id, as they do a replica.
      */
     public static ObjectRow knownAs(ObjectRow row, VersionName name) {
-        return row.withReplication(
-                ReplicationState.of(ReplicationStatus.EXCLUDED, name));
+        return row.withReplication(ReplicationState.of(ReplicationStatus.EXCLUDED, name));
     }
 
     /** Commits a version with annotations that share the texts of another version's. */

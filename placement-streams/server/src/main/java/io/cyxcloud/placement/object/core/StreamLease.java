@@ -147,7 +147,8 @@ public final class StreamLease {
             CopyLease lease = commit.copyLease();
             if (lease == null || timeMs > lease.endMs() || lease.readMs() <= fenceMs) {
                 return rejected(
-                        Rejection.LEASE_EXPIRED, "the version may have left its pack since the lookup");
+                        Rejection.LEASE_EXPIRED,
+                        "the version may have left its pack since the lookup");
             }
         }
         return decision;

@@ -116,7 +116,9 @@ final class UploadAssembly {
                                     after == null ? "" : after.text(),
                                     afterEtag,
                                     etag == null ? "" : etag,
-                                    replica == null ? "" : replica.sequence() + " " + replica.name().text());
+                                    replica == null
+                                            ? ""
+                                            : replica.sequence() + " " + replica.name().text());
                 });
         return Bytes.copyOf(
                 MessageDigests.sha256().digest(text.toString().getBytes(StandardCharsets.UTF_8)));

@@ -142,7 +142,8 @@ final class UploadDecider {
                 ObjectWritten.of(row.version(), state.nameOf(row))
                         .withExpiry(
                                 row.equals(state.row())
-                                        ? Expirations.of(state.lifecycle(), complete.key(), row.version())
+                                        ? Expirations.of(
+                                                state.lifecycle(), complete.key(), row.version())
                                         : null));
     }
 

@@ -63,11 +63,18 @@ class BucketDeciderTest {
                 .hasSize(2)
                 .endsWith(
                         new BucketEvent.BucketConfigured(
-                                Given.command(1), "b", Given.BUCKET, quota.setting(), quota.document(), 100, List.of()));
+                                Given.command(1),
+                                "b",
+                                Given.BUCKET,
+                                quota.setting(),
+                                quota.document(),
+                                100,
+                                List.of()));
     }
 
     private static CreateBucket createWith(InitialSetting... settings) {
-        return new CreateBucket(Given.command(1), "b", Given.BUCKET, "me", "", 100, false, 0, List.of(settings));
+        return new CreateBucket(
+                Given.command(1), "b", Given.BUCKET, "me", "", 100, false, 0, List.of(settings));
     }
 
     private static BeginBucketDeletion begin(long deletion) {
@@ -175,7 +182,8 @@ class BucketDeciderTest {
     @Test
     void createEnablesObjectLockAtomically() {
         CreateBucket locked =
-                new CreateBucket(Given.command(1), "b", Given.BUCKET, "me", "", 100, true, 0, List.of());
+                new CreateBucket(
+                        Given.command(1), "b", Given.BUCKET, "me", "", 100, true, 0, List.of());
         assertThat(rules(when(locked)))
                 .isEqualTo(new BucketRules(1, BucketVersioning.ENABLED, true, null));
         assertThat(requireNonNull(row).isAnnounced()).isFalse();

@@ -274,8 +274,16 @@ class ObjectDeciderTest {
         for (CompleteUpload other :
                 List.of(
                         retry(complete(1, 2).parts(), new Always(), null, Bytes.EMPTY),
-                        retry(List.of(new PartReference(2, etag(11))), new Always(), null, Bytes.EMPTY),
-                        retry(List.of(new PartReference(1, etag(12))), new Always(), null, Bytes.EMPTY),
+                        retry(
+                                List.of(new PartReference(2, etag(11))),
+                                new Always(),
+                                null,
+                                Bytes.EMPTY),
+                        retry(
+                                List.of(new PartReference(1, etag(12))),
+                                new Always(),
+                                null,
+                                Bytes.EMPTY),
                         retry(same, new WriteCondition.IfAbsent(), null, Bytes.EMPTY),
                         retry(same, new WriteCondition.IfEtag("*"), null, Bytes.EMPTY),
                         retry(same, new WriteCondition.Imported(null, "", "e"), null, Bytes.EMPTY),

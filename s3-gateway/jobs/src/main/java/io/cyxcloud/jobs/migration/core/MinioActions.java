@@ -71,29 +71,61 @@ record MinioActions(List<String> patterns, List<String> excluded) {
     /** Returns the actions that MinIO checks. The first determines what conditions can see. */
     static List<String> checked(Action action) {
         return switch (action) {
-            case ABORT_MULTIPART_UPLOAD, BYPASS_GOVERNANCE_RETENTION, CREATE_BUCKET, DELETE_BUCKET,
-                    DELETE_BUCKET_POLICY, DELETE_OBJECT, DELETE_OBJECT_TAGGING, GET_BUCKET_LOCATION,
-                    GET_BUCKET_NOTIFICATION, GET_BUCKET_OBJECT_LOCK_CONFIGURATION,
-                    GET_BUCKET_POLICY, GET_BUCKET_POLICY_STATUS, GET_BUCKET_TAGGING,
-                    GET_BUCKET_VERSIONING, GET_ENCRYPTION_CONFIGURATION,
-                    GET_LIFECYCLE_CONFIGURATION, GET_OBJECT, GET_OBJECT_ATTRIBUTES,
-                    GET_OBJECT_LEGAL_HOLD, GET_OBJECT_RETENTION, GET_OBJECT_TAGGING,
-                    GET_REPLICATION_CONFIGURATION, LIST_ALL_MY_BUCKETS, LIST_BUCKET,
-                    LIST_BUCKET_MULTIPART_UPLOADS, LIST_BUCKET_VERSIONS,
-                    LIST_MULTIPART_UPLOAD_PARTS, PUT_BUCKET_NOTIFICATION,
-                    PUT_BUCKET_OBJECT_LOCK_CONFIGURATION, PUT_BUCKET_POLICY, PUT_BUCKET_TAGGING,
-                    PUT_BUCKET_VERSIONING, PUT_ENCRYPTION_CONFIGURATION,
-                    PUT_LIFECYCLE_CONFIGURATION, PUT_OBJECT, PUT_OBJECT_LEGAL_HOLD,
-                    PUT_OBJECT_RETENTION, PUT_OBJECT_TAGGING, PUT_REPLICATION_CONFIGURATION,
+            case ABORT_MULTIPART_UPLOAD,
+                    BYPASS_GOVERNANCE_RETENTION,
+                    CREATE_BUCKET,
+                    DELETE_BUCKET,
+                    DELETE_BUCKET_POLICY,
+                    DELETE_OBJECT,
+                    DELETE_OBJECT_TAGGING,
+                    GET_BUCKET_LOCATION,
+                    GET_BUCKET_NOTIFICATION,
+                    GET_BUCKET_OBJECT_LOCK_CONFIGURATION,
+                    GET_BUCKET_POLICY,
+                    GET_BUCKET_POLICY_STATUS,
+                    GET_BUCKET_TAGGING,
+                    GET_BUCKET_VERSIONING,
+                    GET_ENCRYPTION_CONFIGURATION,
+                    GET_LIFECYCLE_CONFIGURATION,
+                    GET_OBJECT,
+                    GET_OBJECT_ATTRIBUTES,
+                    GET_OBJECT_LEGAL_HOLD,
+                    GET_OBJECT_RETENTION,
+                    GET_OBJECT_TAGGING,
+                    GET_REPLICATION_CONFIGURATION,
+                    LIST_ALL_MY_BUCKETS,
+                    LIST_BUCKET,
+                    LIST_BUCKET_MULTIPART_UPLOADS,
+                    LIST_BUCKET_VERSIONS,
+                    LIST_MULTIPART_UPLOAD_PARTS,
+                    PUT_BUCKET_NOTIFICATION,
+                    PUT_BUCKET_OBJECT_LOCK_CONFIGURATION,
+                    PUT_BUCKET_POLICY,
+                    PUT_BUCKET_TAGGING,
+                    PUT_BUCKET_VERSIONING,
+                    PUT_ENCRYPTION_CONFIGURATION,
+                    PUT_LIFECYCLE_CONFIGURATION,
+                    PUT_OBJECT,
+                    PUT_OBJECT_LEGAL_HOLD,
+                    PUT_OBJECT_RETENTION,
+                    PUT_OBJECT_TAGGING,
+                    PUT_REPLICATION_CONFIGURATION,
                     RESTORE_OBJECT ->
                     List.of(action.policyName());
-            case DELETE_OBJECT_VERSION, DELETE_OBJECT_VERSION_TAGGING, GET_OBJECT_VERSION,
-                    GET_OBJECT_VERSION_TAGGING, PUT_OBJECT_VERSION_TAGGING ->
+            case DELETE_OBJECT_VERSION,
+                    DELETE_OBJECT_VERSION_TAGGING,
+                    GET_OBJECT_VERSION,
+                    GET_OBJECT_VERSION_TAGGING,
+                    PUT_OBJECT_VERSION_TAGGING ->
                     List.of(action.policyName().replace("Version", ""));
             case GET_OBJECT_VERSION_ATTRIBUTES ->
                     names("GetObjectVersionAttributes GetObjectVersion");
-            case GET_ACCELERATE_CONFIGURATION, GET_BUCKET_ACL, GET_BUCKET_LOGGING,
-                    GET_BUCKET_REQUEST_PAYMENT, GET_BUCKET_WEBSITE, GET_OBJECT_ACL,
+            case GET_ACCELERATE_CONFIGURATION,
+                    GET_BUCKET_ACL,
+                    GET_BUCKET_LOGGING,
+                    GET_BUCKET_REQUEST_PAYMENT,
+                    GET_BUCKET_WEBSITE,
+                    GET_OBJECT_ACL,
                     GET_OBJECT_VERSION_ACL ->
                     names("GetBucketPolicy");
             case PUT_BUCKET_ACL, PUT_OBJECT_ACL, PUT_OBJECT_VERSION_ACL -> names("PutBucketPolicy");
@@ -114,7 +146,9 @@ record MinioActions(List<String> patterns, List<String> excluded) {
         String name = action.policyName();
         boolean reads = name.startsWith("s3:Get") || name.startsWith("s3:List");
         return switch (action) {
-            case GET_OBJECT_ANNOTATION, GET_OBJECT_VERSION_ANNOTATION, LIST_OBJECT_ANNOTATIONS,
+            case GET_OBJECT_ANNOTATION,
+                    GET_OBJECT_VERSION_ANNOTATION,
+                    LIST_OBJECT_ANNOTATIONS,
                     LIST_OBJECT_VERSION_ANNOTATIONS ->
                     "GetObject GetObjectTagging";
             case PUT_OBJECT_ANNOTATION, PUT_OBJECT_VERSION_ANNOTATION ->
@@ -123,8 +157,7 @@ record MinioActions(List<String> patterns, List<String> excluded) {
                     "DeleteObjectTagging DeleteObject DeleteObjectVersion";
             case GET_INCOMPLETE_UPLOAD -> "GetObject ListMultipartUploadParts";
             case PUT_INVENTORY_CONFIGURATION -> "PutBucketPolicy ListBucket";
-            default ->
-                    (reads ? "Get" : "Put") + (action.onObject() ? "Object" : "BucketPolicy");
+            default -> (reads ? "Get" : "Put") + (action.onObject() ? "Object" : "BucketPolicy");
         };
     }
 

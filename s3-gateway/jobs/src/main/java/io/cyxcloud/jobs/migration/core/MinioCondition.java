@@ -88,11 +88,22 @@ record MinioCondition(String operator, String key, List<String> values) {
         }
         boolean bypasses = action.equals("s3:BypassGovernanceRetention");
         return switch (key) {
-            case "aws:CurrentTime", "aws:EpochTime", "aws:Referer", "aws:SecureTransport",
-                    "aws:SourceIp", "aws:UserAgent", "s3:authType", "s3:delimiter", "s3:max-keys",
-                    "s3:prefix", "s3:signatureversion", "s3:x-amz-content-sha256",
-                    "s3:x-amz-metadata-directive", "s3:x-amz-server-side-encryption",
-                    "s3:x-amz-server-side-encryption-aws-kms-key-id", "s3:x-amz-storage-class",
+            case "aws:CurrentTime",
+                    "aws:EpochTime",
+                    "aws:Referer",
+                    "aws:SecureTransport",
+                    "aws:SourceIp",
+                    "aws:UserAgent",
+                    "s3:authType",
+                    "s3:delimiter",
+                    "s3:max-keys",
+                    "s3:prefix",
+                    "s3:signatureversion",
+                    "s3:x-amz-content-sha256",
+                    "s3:x-amz-metadata-directive",
+                    "s3:x-amz-server-side-encryption",
+                    "s3:x-amz-server-side-encryption-aws-kms-key-id",
+                    "s3:x-amz-storage-class",
                     "s3:object-lock-legal-hold" ->
                     as(key);
             case "aws:principaltype" -> constant(caller.type());
@@ -199,7 +210,8 @@ record MinioCondition(String operator, String key, List<String> values) {
         String operators =
                 switch (key) {
                     case "aws:CurrentTime", "s3:object-lock-retain-until-date" -> "Date.*";
-                    case "aws:EpochTime", "s3:object-lock-remaining-retention-days",
+                    case "aws:EpochTime",
+                            "s3:object-lock-remaining-retention-days",
                             "s3:signatureAge" ->
                             "Numeric.*";
                     case "s3:max-keys" -> "Numeric.*|String.*";

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * A policy of MinIO 2025-01-20, translated for our evaluator, which follows AWS. Pure.
  *
  * <p>An Allow here applies to no more requests than in MinIO, and a Deny to no fewer. So any
- * combination of translated policies grants no more than the originals did. Wherever a statement
- * is stricter, {@code losses} names the actions. The result does not depend on the order of MinIO's
+ * combination of translated policies grants no more than the originals did. Wherever a statement is
+ * stricter, {@code losses} names the actions. The result does not depend on the order of MinIO's
  * lists, which changes between reads.
  *
  * @param losses sentences for the report, each starting with "loses" and the actions

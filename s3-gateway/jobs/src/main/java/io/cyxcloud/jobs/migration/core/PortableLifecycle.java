@@ -157,7 +157,10 @@ public record PortableLifecycle(@Nullable String document, List<String> losses) 
         try {
             var _ =
                     new LifecycleParser(() -> new UUID(0, ids.incrementAndGet()))
-                            .parse(document.getBytes(StandardCharsets.UTF_8), null, Lifecycle.DAY_MS);
+                            .parse(
+                                    document.getBytes(StandardCharsets.UTF_8),
+                                    null,
+                                    Lifecycle.DAY_MS);
             return Optional.empty();
         } catch (S3Exception e) {
             return Optional.of(

@@ -135,7 +135,8 @@ class MinioPolicyTest {
         assertThat(allows(policy.document(), request)).isEqualTo(outcome == Outcome.ALLOWED);
         if (outcome == Outcome.LOST) {
             String action = request.substring(0, request.indexOf(' '));
-            assertThat(policy.losses()).anyMatch(loss -> loss.matches(".* s3:" + action + "[,:].*"));
+            assertThat(policy.losses())
+                    .anyMatch(loss -> loss.matches(".* s3:" + action + "[,:].*"));
         }
     }
 
@@ -208,7 +209,8 @@ class MinioPolicyTest {
     void theOrderOfListsDoesNotMatter() {
         assertThat(MinioPolicy.translate(policy("Allow Get*,*Object a/*,b"), MinioCaller.USER))
                 .isEqualTo(
-                        MinioPolicy.translate(policy("Allow *Object,Get* b,a/*"), MinioCaller.USER));
+                        MinioPolicy.translate(
+                                policy("Allow *Object,Get* b,a/*"), MinioCaller.USER));
     }
 
     @Test

@@ -33,7 +33,10 @@ class PortableLifecycleTest {
         return Stream.of(
                 Arguments.of(ALL + DAYS, ALL + DAYS, ""),
                 Arguments.of(DAYS, ALL + DAYS, ""),
-                Arguments.of("<Prefix>x</Prefix>" + DAYS, "<Filter><Prefix>x</Prefix></Filter>" + DAYS, ""),
+                Arguments.of(
+                        "<Prefix>x</Prefix>" + DAYS,
+                        "<Filter><Prefix>x</Prefix></Filter>" + DAYS,
+                        ""),
                 Arguments.of("<Filter><And>" + TAG + "</And></Filter>" + DAYS, TAGGED + DAYS, ""),
                 Arguments.of(
                         ALL + DAYS.replace("</Expiration>", allVersions.formatted(false)),
@@ -63,7 +66,8 @@ class PortableLifecycleTest {
                         ALL + DAYS,
                         "WARM"),
                 // Each of these may protect objects.
-                Arguments.of(ALL + NONCURRENT.formatted(ONE_DAY + "<Keep>false</Keep>"), "", "Keep"),
+                Arguments.of(
+                        ALL + NONCURRENT.formatted(ONE_DAY + "<Keep>false</Keep>"), "", "Keep"),
                 Arguments.of(ALL + "<Except>x</Except>" + DAYS, "", "Except"),
                 Arguments.of("<Filter><Not>" + TAG + "</Not></Filter>" + DAYS, "", "filter"));
     }
