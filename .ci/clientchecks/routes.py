@@ -69,16 +69,18 @@ def tls(work, *options):
 
 @contextlib.contextmanager
 def nginx(work):
-    """Starts the gateway and nginx with the configurations in the documentation."""
+    """Starts a server, and nginx for its gateway and its console, as the documentation describes."""
     program = shutil.which("nginx", path=os.environ["PATH"] + ":/usr/sbin")
     require(program, "nginx is not installed")
     authority, _, _ = issue_certificate(work)
     settings = os.path.join(work, "gateway.yaml")
     printed = pages.blocks(NGINX_PAGE, "Configure the gateway")[0].text
     write(settings, printed.replace("s3.example.com", DOMAIN).encode())
-    with http(work, "--config", settings) as route, tempfile.TemporaryFile("a+b") as log:
-        port, config = free_port(), os.path.join(work, "nginx.conf")
-        write(config, nginx_config(work, port, route.endpoint).encode())
+    port, console_port, config = free_port(), free_port(), os.path.join(work, "nginx.conf")
+    redirect = f"--set=gateway.console=https://127.0.0.1:{console_port}"
+    with http(work, "--config", settings, redirect) as route, tempfile.TemporaryFile("a+b") as log:
+        sites = nginx_site(work, port, route.endpoint) + nginx_site(work, console_port, route.console)
+        write(config, nginx_config(work, sites).encode())
         with running([program, "-e", "stderr", "-c", config], log) as process:
             wait_until(lambda: listens(port), process, log, START_SECONDS_MAX)
             endpoint = f"https://127.0.0.1:{port}"
@@ -88,22 +90,27 @@ def nginx(work):
 ROUTES = {"http": http, "tls": tls, "nginx": nginx}
 
 
-def nginx_config(work, port, gateway):
+def nginx_site(work, port, upstream):
     site = pages.blocks(NGINX_PAGE, "Configure nginx")[0].text
     for printed, actual in (
         ("listen 443", f"listen 127.0.0.1:{port}"),
-        ("127.0.0.1:9000", gateway.removeprefix("http://")),
+        ("127.0.0.1:9000", upstream.removeprefix("http://").rstrip("/")),
+        ("cyxcloud", f"cyxcloud{port}"),
         ("s3.example.com", DOMAIN),
         ("/etc/nginx", work),
     ):
         require(printed in site, f"{NGINX_PAGE} no longer contains {printed}")
         site = site.replace(printed, actual)
+    return site
+
+
+def nginx_config(work, sites):
     modules = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
     paths = "".join(f"{module}_temp_path {work}/nginx-{module};\n" for module in modules)
     # Without a master process, nginx keeps this user and can write to the private directory.
     main = f"daemon off;\nmaster_process off;\npid {work}/nginx.pid;\n"
     main += "events { worker_connections 4096; }\n"
-    return f"{main}http {{\naccess_log off;\n{paths}{site}}}\n"
+    return f"{main}http {{\naccess_log off;\n{paths}{sites}}}\n"
 
 
 def issue_certificate(work):
