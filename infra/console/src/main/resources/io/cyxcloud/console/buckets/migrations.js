@@ -56,10 +56,7 @@ async function detach(bucket) {
 export const MIGRATION = {
   controls: ({state, result}, bucket, control) => [
     control('Findings', () => dialog({title: bucket, wide: true, content: findingsOf(bucket, result.progress)})),
-    can('detachMigration') &&
-      result.readThrough &&
-      state === 'FINISHED' &&
-      control('Detach', () => detach(bucket)),
+    can('detachMigration') && result.readThrough && state === 'FINISHED' && control('Detach', () => detach(bucket)),
   ],
 };
 
