@@ -246,13 +246,14 @@ class ArchitectureTest {
         String disposable =
                 "ProcessMonitor|ManPages|SimulateCommand|MigrationReport|StoreDirectory|DiskLock";
         String syncedAfterwards = "Salvage|recovery\\.Reconciliation|StateDisk";
+        String safeUnderEitherName = "transfer\\.Moves";
+        String listed = String.join("|", disposable, syncedAfterwards, safeUnderEitherName);
         String writes = "write|writeString|move|copy|newOutputStream|newBufferedWriter";
         noClasses()
                 .that()
                 .resideOutsideOfPackage(PERF)
                 .and()
-                .haveNameNotMatching(
-                        ".*\\.(DurableFiles|" + disposable + "|" + syncedAfterwards + ")")
+                .haveNameNotMatching(".*\\.(DurableFiles|" + listed + ")")
                 .should()
                 .callMethodWhere(target(owner(type(Files.class))).and(target(nameMatching(writes))))
                 .check(CLASSES);
