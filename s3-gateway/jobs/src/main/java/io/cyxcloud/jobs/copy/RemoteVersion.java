@@ -45,7 +45,7 @@ public record RemoteVersion(
         try {
             return path.carry(attributes, ObjectAttributes.DEFAULT);
         } catch (AttributeRejectedException e) {
-            throw new UncopyableVersionException(e.getMessage());
+            throw new UncopyableVersionException(String.valueOf(e.getMessage()));
         }
     }
 

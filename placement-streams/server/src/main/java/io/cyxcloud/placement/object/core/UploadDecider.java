@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.object.core;
 
+import java.util.Objects;
 import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
 
 import io.cyxcloud.events.object.ObjectCommand.AbortUpload;
@@ -129,7 +130,7 @@ final class UploadDecider {
         ObjectRow row = state.objectWithId(complete.version());
         if (row == null
                 || !complete.upload().equals(row.fromUpload())
-                || !UploadAssembly.digest(complete).equals(row.completion())) {
+                || !Objects.equals(UploadAssembly.digest(complete), row.completion())) {
             return noSuchUpload(complete.upload());
         }
         String expected = complete.checksum();
