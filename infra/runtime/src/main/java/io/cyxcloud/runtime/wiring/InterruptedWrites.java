@@ -167,7 +167,7 @@ public final class InterruptedWrites {
                 absent.add(new ShardMissing(id, shard.disk(), REPORTER, clock.millis()));
             }
         }
-        // below its quorum a chunk was never committed, and garbage collection takes it
+        // Below its quorum, only the chunk fold knows whether a chunk was committed.
         if (!absent.isEmpty() && stored.size() >= location.scheme().writeQuorum()) {
             LOG.info(
                     "an interrupted write left {} without {} shards",

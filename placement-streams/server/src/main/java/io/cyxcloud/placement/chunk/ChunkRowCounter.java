@@ -1,5 +1,9 @@
 package io.cyxcloud.placement.chunk;
 
+import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
+import io.cyxcloud.placement.chunk.core.ChunkFold;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.placement.row.ChunkShape;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.placement.api.query.ChunkCount;
@@ -16,6 +20,10 @@ import org.apache.kafka.common.utils.Bytes;
  * is visited.
  */
 final class ChunkRowCounter implements CachedRowCounter.Tally<List<ChunkCount>> {
+    /** The acknowledgements of a running write reach the log within this time. */
+    private static final long ACKNOWLEDGEMENT_MS_MAX = 10_000;
+
+    private final long nowMs = System.currentTimeMillis();
     private final ChunkTally tally;
     private final Rows rows;
     private final ChunkStatus status;
@@ -30,8 +38,27 @@ final class ChunkRowCounter implements CachedRowCounter.Tally<List<ChunkCount>> 
     public void add(Bytes key, byte[] row) {
         ChunkRow chunk = ChunkView.CHUNK.decode(row);
         if (!isDeleted(key, chunk)) {
-            tally.add(chunk, status.unavailable());
+            tally.add(hasLostAcknowledgements(key, chunk) ? ChunkFold.evaluateOverdue(chunk) : chunk, status.unavailable());
         }
+    }
+
+    /**
+     * Returns whether a committed chunk has no quorum in the log, as after a crash that also
+     * destroyed its disks. It is no write in flight, although the fold declares that only later.
+     */
+    private boolean hasLostAcknowledgements(Bytes key, ChunkRow chunk) {
+        ChunkShape shape = chunk.shape();
+        if (shape == null
+                || ChunkHealthEvaluator.hasQuorum(chunk)
+                || nowMs - shape.placedMs() < ACKNOWLEDGEMENT_MS_MAX) {
+            return false;
+        }
+        ChunkId id = new ChunkId(ChunkKeys.chunkStream(key), ChunkKeys.chunkIndex(key));
+        StreamRow stream = rows.find(ChunkTables.STREAM, ChunkKeys.stream(id.stream()));
+        return stream != null
+                && !stream.sources().isEmpty()
+                && id.generation() == stream.generations().current()
+                && !status.isGarbage(stream);
     }
 
     /** A replay folds the deletions of shards before garbage collection releases them again. */
