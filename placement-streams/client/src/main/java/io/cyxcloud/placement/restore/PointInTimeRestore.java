@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -88,7 +89,7 @@ public final class PointInTimeRestore {
     private final long leaseEndMs;
     private final RequestOrigin origin;
     private final Supplier<UUID> ids;
-    private final Quotas quotas;
+    private final Supplier<Quotas> batchQuotas;
 
     /**
      * Prepares a restore.
@@ -96,6 +97,7 @@ public final class PointInTimeRestore {
      * @param point a time or a snapshot
      * @param startMs the {@link RetainedHistory#endsMs} when the restore was requested
      * @param ids supplies new random ids
+     * @param batchQuotas called before each batch of changes is undone
      * @throws OutOfHistoryException if the point is a time before the history window
      * @throws IllegalArgumentException if the bucket did not exist at that time
      */
@@ -106,7 +108,7 @@ public final class PointInTimeRestore {
             List<Long> startMs,
             RequestOrigin origin,
             Supplier<UUID> ids,
-            Quotas quotas) {
+            Supplier<Quotas> batchQuotas) {
         this.metadata = metadata.pinnedTo(bucket);
         this.bucket = bucket.bucket();
         this.point = point;
@@ -115,7 +117,7 @@ public final class PointInTimeRestore {
                 point.snapshot() == null ? leaseEndMs(metadata, bucket, point.timeMs()) : 0;
         this.origin = origin;
         this.ids = ids;
-        this.quotas = quotas;
+        this.batchQuotas = batchQuotas;
     }
 
     private static long leaseEndMs(Metadata metadata, BucketRow bucket, long timeMs) {
@@ -151,19 +153,17 @@ public final class PointInTimeRestore {
     public List<RestoreStep> undo(List<KeyChange> changes, Guard guard, boolean dryRun) {
         boolean hasSnapshots =
                 new Clones(metadata).of(bucket).stream().anyMatch(one -> one.id().isSnapshot());
+        Quotas quotas = batchQuotas.get();
+        Function<KeyChange, Optional<RestoreStep>> undo =
+                change -> Optional.ofNullable(undoKey(change, guard, quotas, hasSnapshots, dryRun));
         return changes.stream()
-                .gather(
-                        Gatherers.mapConcurrent(
-                                KEYS_IN_FLIGHT_MAX,
-                                change ->
-                                        Optional.ofNullable(
-                                                undoKey(change, guard, hasSnapshots, dryRun))))
+                .gather(Gatherers.mapConcurrent(KEYS_IN_FLIGHT_MAX, undo))
                 .flatMap(Optional::stream)
                 .toList();
     }
 
     private @Nullable RestoreStep undoKey(
-            KeyChange change, Guard guard, boolean hasSnapshots, boolean dryRun) {
+            KeyChange change, Guard guard, Quotas quotas, boolean hasSnapshots, boolean dryRun) {
         String key = change.key();
         FoundVersion found = point.find(metadata, bucket, key);
         ObjectRow past = found.row();

@@ -27,7 +27,7 @@ public final class TestRestore {
                 metadata.history().endsMs(),
                 RequestOrigin.system("restore", bucket.name()),
                 ids,
-                _ -> Optional.empty());
+                () -> _ -> Optional.empty());
     }
 
     /** Runs a restore of all keys. A second call repeats it, as after a crash. */

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.AsyncCache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.cyxcloud.events.identity.IdentityLimits;
+import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Enforces bucket and owner storage quotas. Usage is reloaded after {@link BucketCache#TTL}; until
@@ -31,7 +33,7 @@ public final class QuotaEnforcer {
 
     private final Metadata metadata;
     private final Function<String, Quota> ownerQuotas;
-    private final BucketCache<QuotaHeadroom> byBucket = new BucketCache<>(BUCKETS_MAX);
+    private final AsyncCache<BucketId, QuotaHeadroom> byBucket;
     private final AsyncCache<String, QuotaHeadroom> byOwner;
 
     public QuotaEnforcer(Metadata metadata, Credentials credentials) {
@@ -43,15 +45,19 @@ public final class QuotaEnforcer {
     }
 
     private QuotaEnforcer(Metadata metadata, Ticker ticker, Function<String, Quota> ownerQuotas) {
-        this.byOwner =
-                Caffeine.newBuilder()
-                        .maximumSize(IdentityLimits.USERS_MAX)
-                        .expireAfterWrite(BucketCache.TTL)
-                        .ticker(ticker)
-                        .executor(Runnable::run)
-                        .buildAsync();
+        this.byBucket = newCache(BUCKETS_MAX, ticker);
+        this.byOwner = newCache(IdentityLimits.USERS_MAX, ticker);
         this.metadata = metadata;
         this.ownerQuotas = ownerQuotas;
+    }
+
+    private static <K> AsyncCache<K, QuotaHeadroom> newCache(int entriesMax, Ticker ticker) {
+        return Caffeine.newBuilder()
+                .maximumSize(entriesMax)
+                .expireAfterWrite(BucketCache.TTL)
+                .ticker(ticker)
+                .executor(Runnable::run)
+                .buildAsync();
     }
 
     /** Returns an enforcer for the buckets of one owner, who has this quota. */
@@ -65,47 +71,60 @@ public final class QuotaEnforcer {
      * @throws io.cyxcloud.s3.protocol.core.S3Exception QuotaExceeded
      */
     public void reserve(BucketRow bucket, StoredSize additional) {
-        byBucket.get(bucket, () -> loadHeadroom(bucket)).reserve(additional);
-        reserveForOwner(bucket.owner(), additional);
+        headrooms(bucket).forEach(headroom -> headroom.reserve(additional));
     }
 
-    /** Like {@link #reserve}, but returns why the write would exceed a quota. */
-    public Optional<String> tryReserve(BucketRow bucket, StoredSize additional) {
-        try {
-            reserve(bucket, additional);
-            return Optional.empty();
-        } catch (S3Exception e) {
-            if (e.error() != S3Error.QUOTA_EXCEEDED) {
-                throw e;
+    /**
+     * Returns a function that is like {@link #reserve}, but returns why a write would exceed a
+     * quota. It never reloads the usage, which would omit the batch's uncommitted writes.
+     */
+    public Function<StoredSize, Optional<String>> startBatch(BucketRow bucket) {
+        List<QuotaHeadroom> headrooms = headrooms(bucket);
+        return additional -> {
+            try {
+                headrooms.forEach(headroom -> headroom.reserve(additional));
+                return Optional.empty();
+            } catch (S3Exception e) {
+                if (e.error() != S3Error.QUOTA_EXCEEDED) {
+                    throw e;
+                }
+                return Optional.of(Objects.requireNonNull(e.getMessage()));
             }
-            return Optional.of(Objects.requireNonNull(e.getMessage()));
-        }
+        };
     }
 
     /** Like {@link #reserve}, for a new fork, which gets its source's owner and quota. */
     public void reserveForFork(BucketRow source, String name, StoredSize size) {
         Quota quota = QuotaDocument.read(metadata, source.name());
         new QuotaHeadroom("The bucket " + name, quota, StoredSize.NONE).reserve(size);
-        reserveForOwner(source.owner(), size);
+        ownerHeadroom(source.owner()).ifPresent(headroom -> headroom.reserve(size));
     }
 
-    private void reserveForOwner(String owner, StoredSize additional) {
-        Quota ownerQuota = ownerQuotas.apply(owner);
-        if (ownerQuota.limitsStorage()) {
-            ownerHeadroom(owner, ownerQuota).reserve(additional);
-        }
+    private List<QuotaHeadroom> headrooms(BucketRow bucket) {
+        QuotaHeadroom ofBucket = loadOnce(byBucket, bucket.bucket(), () -> loadHeadroom(bucket));
+        return ownerHeadroom(bucket.owner())
+                .map(ofOwner -> List.of(ofBucket, ofOwner))
+                .orElseGet(() -> List.of(ofBucket));
+    }
+
+    private Optional<QuotaHeadroom> ownerHeadroom(String owner) {
+        Quota quota = ownerQuotas.apply(owner);
+        return quota.limitsStorage()
+                ? Optional.of(loadOnce(byOwner, owner, () -> loadHeadroom(owner, quota)))
+                : Optional.empty();
     }
 
     /**
-     * An owner may have thousands of buckets. Concurrent callers therefore share one load and its
-     * failure, and the TTL starts when the load ends.
+     * Concurrent callers share one load and its failure, so they count each other's writes. The TTL
+     * starts when the load ends, because an owner may have thousands of buckets.
      */
-    private QuotaHeadroom ownerHeadroom(String owner, Quota quota) {
+    private static <K> QuotaHeadroom loadOnce(
+            AsyncCache<K, QuotaHeadroom> cache, K key, Supplier<QuotaHeadroom> load) {
         CompletableFuture<QuotaHeadroom> own = new CompletableFuture<>();
-        CompletableFuture<QuotaHeadroom> shared = byOwner.asMap().putIfAbsent(owner, own);
+        CompletableFuture<QuotaHeadroom> shared = cache.asMap().putIfAbsent(key, own);
         if (shared == null) {
-            // Loading inside the cache would hold a lock that other owners share.
-            shared = own.completeAsync(() -> loadHeadroom(owner, quota), Runnable::run);
+            // Loading inside the cache would hold a lock that other keys share.
+            shared = own.completeAsync(load, Runnable::run);
         }
         try {
             return shared.join();

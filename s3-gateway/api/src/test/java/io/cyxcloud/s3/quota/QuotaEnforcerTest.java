@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.bucket.BucketCommand;
+import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.client.QuotaDocument;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.cache.BucketCache;
@@ -24,20 +26,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests how an owner's usage is loaded and cached. The owner may store two objects. */
+/** Tests how usage is loaded and cached. The owner may store two objects. */
 class QuotaEnforcerTest {
     private static final long TTL_NS = BucketCache.TTL.toNanos();
 
     private final AtomicLong nowNs = new AtomicLong();
     private final AtomicInteger loadCount = new AtomicInteger();
     private volatile Runnable duringLoad = () -> {};
+    private final Metadata metadata = new InMemoryPlacement().metadata();
+    private Quota ownerQuota = new Quota(0, 2);
     private QuotaEnforcer quotas;
     private BucketRow bucket;
 
     @BeforeEach
     void start() {
-        Metadata metadata = new InMemoryPlacement().metadata();
         UUID id = new UUID(0, 1);
         metadata.execute(
                 new BucketCommand.CreateBucket(
@@ -69,10 +74,22 @@ class QuotaEnforcerTest {
 
                     @Override
                     public Quota quota(String ownerId) {
-                        return new Quota(0, 2);
+                        return ownerQuota;
                     }
                 };
         quotas = new QuotaEnforcer(observed, credentials, nowNs::get);
+    }
+
+    private void moveQuotaToBucket() {
+        metadata.execute(
+                new BucketCommand.ConfigureBucket(
+                        new CommandId(new UUID(0, 2)),
+                        "b",
+                        BucketSetting.QUOTA,
+                        QuotaDocument.of(ownerQuota),
+                        0,
+                        bucket.bucket()));
+        ownerQuota = Quota.NONE;
     }
 
     private void reserveOne() {
@@ -92,8 +109,24 @@ class QuotaEnforcerTest {
         assertThat(loadCount).hasValue(2);
     }
 
-    @Test
-    void aSecondCallerWaitsForTheLoadInFlight() throws InterruptedException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBatchKeepsItsReservationsAcrossAReload(boolean ofBucket) {
+        if (ofBucket) {
+            moveQuotaToBucket();
+        }
+        var batch = quotas.startBatch(bucket);
+        assertThat(batch.apply(new StoredSize(2, 0))).isEmpty();
+        nowNs.addAndGet(TTL_NS);
+        assertThat(batch.apply(new StoredSize(1, 0))).get().asString().contains("in 2 objects");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSecondCallerWaitsForTheLoadInFlight(boolean ofBucket) throws InterruptedException {
+        if (ofBucket) {
+            moveQuotaToBucket();
+        }
         Thread second = new Thread(this::reserveOne);
         duringLoad =
                 () -> {

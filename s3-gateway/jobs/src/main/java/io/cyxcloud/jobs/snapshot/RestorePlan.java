@@ -46,6 +46,6 @@ public record RestorePlan(
                 startMs,
                 origin,
                 UUID::randomUUID,
-                additional -> quotas.tryReserve(bucket, additional));
+                () -> quotas.startBatch(bucket)::apply);
     }
 }
