@@ -1,14 +1,14 @@
 package io.cyxcloud.placement.chunk;
 
-import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
-import io.cyxcloud.placement.chunk.core.ChunkFold;
-import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.placement.row.ChunkShape;
 import io.cyxcloud.events.chunk.ShardState;
+import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.chunk.core.ChunkFold;
+import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
 import io.cyxcloud.placement.chunk.core.ChunkTally;
 import io.cyxcloud.placement.row.ChunkRow;
+import io.cyxcloud.placement.row.ChunkShape;
 import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
 import io.cyxcloud.placement.store.Rows;
@@ -38,7 +38,9 @@ final class ChunkRowCounter implements CachedRowCounter.Tally<List<ChunkCount>> 
     public void add(Bytes key, byte[] row) {
         ChunkRow chunk = ChunkView.CHUNK.decode(row);
         if (!isDeleted(key, chunk)) {
-            tally.add(hasLostAcknowledgements(key, chunk) ? ChunkFold.evaluateOverdue(chunk) : chunk, status.unavailable());
+            tally.add(
+                    hasLostAcknowledgements(key, chunk) ? ChunkFold.evaluateOverdue(chunk) : chunk,
+                    status.unavailable());
         }
     }
 

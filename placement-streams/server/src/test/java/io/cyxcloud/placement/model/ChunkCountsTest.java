@@ -21,7 +21,10 @@ class ChunkCountsTest {
         at.sweep();
 
         assertThat(at.metadata.chunkCounts(0))
-                .extracting(ChunkCount::availableCount, ChunkCount::lossesSurvived, ChunkCount::settling)
+                .extracting(
+                        ChunkCount::availableCount,
+                        ChunkCount::lossesSurvived,
+                        ChunkCount::settling)
                 .containsExactly(tuple(4, 0, false), tuple(3, -1, true), tuple(2, -1, false));
     }
 

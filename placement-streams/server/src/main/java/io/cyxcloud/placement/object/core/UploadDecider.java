@@ -1,6 +1,5 @@
 package io.cyxcloud.placement.object.core;
 
-import java.util.Objects;
 import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
 
 import io.cyxcloud.events.object.ObjectCommand.AbortUpload;
@@ -25,6 +24,7 @@ import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.UploadRow;
 import io.cyxcloud.placement.lifecycle.core.Expirations;
 import io.cyxcloud.placement.runtime.core.Decision;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Decides multipart upload commands. */
