@@ -3,12 +3,14 @@ package io.cyxcloud.placement.chunk;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.chunk.core.ChunkFold;
 import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
 import io.cyxcloud.placement.chunk.core.ChunkTally;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.ChunkShape;
+import io.cyxcloud.placement.row.StreamPhase;
 import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
 import io.cyxcloud.placement.store.Rows;
@@ -37,30 +39,32 @@ final class ChunkRowCounter implements CachedRowCounter.Tally<List<ChunkCount>> 
     @Override
     public void add(Bytes key, byte[] row) {
         ChunkRow chunk = ChunkView.CHUNK.decode(row);
-        if (!isDeleted(key, chunk)) {
-            tally.add(
-                    hasLostAcknowledgements(key, chunk) ? ChunkFold.evaluateOverdue(chunk) : chunk,
-                    status.unavailable());
+        ChunkShape shape = chunk.shape();
+        if (shape == null) {
+            if (!chunk.released() && isCommitted(key)) {
+                tally.addUnplaced();
+            }
+        } else if (!isDeleted(key, chunk)) {
+            // After a crash that destroyed its disks, the log may lack a chunk's acknowledgements.
+            // It is no write in flight, although the fold declares that only later.
+            boolean isOverdue =
+                    !ChunkHealthEvaluator.hasQuorum(chunk)
+                            && nowMs - shape.placedMs() >= ACKNOWLEDGEMENT_MS_MAX
+                            && isCommitted(key);
+            tally.add(isOverdue ? ChunkFold.evaluateOverdue(chunk) : chunk, status.unavailable());
         }
     }
 
-    /**
-     * Returns whether a committed chunk has no quorum in the log, as after a crash that also
-     * destroyed its disks. It is no write in flight, although the fold declares that only later.
-     */
-    private boolean hasLostAcknowledgements(Bytes key, ChunkRow chunk) {
-        ChunkShape shape = chunk.shape();
-        if (shape == null
-                || ChunkHealthEvaluator.hasQuorum(chunk)
-                || nowMs - shape.placedMs() < ACKNOWLEDGEMENT_MS_MAX) {
+    /** Returns whether a version that can still be read needs the chunk. */
+    private boolean isCommitted(Bytes key) {
+        StreamId id = ChunkKeys.chunkStream(key);
+        StreamRow stream = rows.find(ChunkTables.STREAM, ChunkKeys.stream(id));
+        if (stream == null || stream.phase() != StreamPhase.KEPT || status.isGarbage(stream)) {
             return false;
         }
-        ChunkId id = new ChunkId(ChunkKeys.chunkStream(key), ChunkKeys.chunkIndex(key));
-        StreamRow stream = rows.find(ChunkTables.STREAM, ChunkKeys.stream(id.stream()));
-        return stream != null
-                && !stream.sources().isEmpty()
-                && id.generation() == stream.generations().current()
-                && !status.isGarbage(stream);
+        int first = ChunkId.of(id, stream.generations().current(), 0).index();
+        int index = ChunkKeys.chunkIndex(key);
+        return !stream.sources().isEmpty() && index >= first && index < first + stream.chunkCount();
     }
 
     /** A replay folds the deletions of shards before garbage collection releases them again. */

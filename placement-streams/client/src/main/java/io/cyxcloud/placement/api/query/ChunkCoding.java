@@ -10,6 +10,10 @@ import java.util.List;
  * @param datacenters datacenters that may store the shards; empty for all
  */
 public record ChunkCoding(String storageClass, RedundancyScheme scheme, List<String> datacenters) {
+    /** Stands in for the coding of a chunk whose placement is lost. */
+    public static final ChunkCoding UNKNOWN =
+            new ChunkCoding("UNKNOWN", new RedundancyScheme(1, 0, 1, 1), List.of());
+
     public ChunkCoding {
         datacenters = List.copyOf(datacenters);
     }

@@ -41,6 +41,7 @@ public record StoredSchemes(List<Entry> entries) {
                 bytes.merge(count.coding(), count.dataBytes(), Long::sum);
             }
         }
+        bytes.remove(ChunkCoding.UNKNOWN);
         return new StoredSchemes(
                 bytes.entrySet().stream()
                         .map(sum ->

@@ -90,6 +90,14 @@ public final class ChunkTally {
                 ChunkCount::plus);
     }
 
+    /** Counts a committed chunk whose placement is not in the log. No reader can find it. */
+    public void addUnplaced() {
+        sums.merge(
+                new CountKey(ChunkCoding.UNKNOWN, 0, -1, false),
+                new ChunkCount(ChunkCoding.UNKNOWN, 0, -1, false, 1, 0, List.of()),
+                ChunkCount::plus);
+    }
+
     /** Counts one copy of each shard, because any others are about to be deleted. */
     private List<Integer> domainsSurvived(
             ChunkRow row, UnavailableDisks unavailable, CountKey health) {
