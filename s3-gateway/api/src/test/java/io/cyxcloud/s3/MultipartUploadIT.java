@@ -101,10 +101,9 @@ class MultipartUploadIT {
                             + etag(LAST)
                             + "</ETag></Part></CompleteMultipartUpload>";
             String target = "/" + key + "?uploadId=" + id;
-            HttpResponse<String> response =
-                    match == null
-                            ? send("POST", target, document, "if-none-match", "*")
-                            : send("POST", target, document, "if-match", etag(match));
+            String header = match == null ? "if-none-match" : "if-match";
+            String condition = match == null ? "*" : etag(match);
+            HttpResponse<String> response = send("POST", target, document, header, condition);
             assertThat(response.statusCode()).as(key).isEqualTo(status);
             if (status == 409) {
                 assertThat(response.body())
@@ -115,7 +114,13 @@ class MultipartUploadIT {
                                         + (match == null ? "If-None-Match" : "If-Match")
                                         + "</Condition>");
             }
-            assertThat(send("POST", target, document).statusCode()).isEqualTo(200);
+            assertThat(send("POST", target, document, header, condition).statusCode())
+                    .as("an identical retry")
+                    .isEqualTo(status);
+            // A rejected completion leaves the upload open. A successful one is not repeated
+            // without its condition.
+            assertThat(send("POST", target, document).statusCode())
+                    .isEqualTo(status == 200 ? 404 : 200);
         }
     }
 
