@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Connects {@link ChunkDecider} and {@link CopyTables} to the tables of one chunk partition.
- * Punctuators run garbage collection and disk scans in small steps. The wall clock schedules those
+ * Punctuators run garbage collection, disk scans and the {@link QuorumWatch} in small steps. The wall clock schedules those
  * steps and timestamps outgoing records, but is never stored. Confined to the task's thread.
  */
 public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
@@ -47,6 +47,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
 
     private static final Duration SCAN_TICK = Duration.ofMillis(100);
     private static final Duration SWEEP_TICK = Duration.ofMillis(500);
+    private static final Duration QUORUM_TICK = Duration.ofSeconds(1);
     private static final Logger LOG = LoggerFactory.getLogger(ChunkAggregate.class);
 
     private final FoldContext context;
@@ -59,9 +60,11 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     private final ReceivedReferences references;
     private final DiskScanner disks;
     private final TrimScan trims;
+    private final QuorumWatch quorums;
     private final ChunkView view;
     private final OnDemandPunctuator sweepPunctuator;
     private final OnDemandPunctuator scanPunctuator;
+    private final OnDemandPunctuator quorumPunctuator;
     private volatile long logMs;
 
     /**
@@ -99,11 +102,15 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
         this.packs = new PackTables(context.rows(), this.limits);
         this.copies = new CopyTables(context.rows(), tables, this.limits);
         this.trims = new TrimScan(context.rows(), tables, packs, this.limits);
+        this.quorums = new QuorumWatch(tables, this, this.limits);
         this.view = openView.apply(this);
         this.sweepPunctuator =
                 context.punctuator(
                         SWEEP_TICK, nowMs -> isSweepPaused.getAsBoolean() || sweepStep(nowMs));
-        this.scanPunctuator = context.punctuator(SCAN_TICK, _ -> scanStep());
+        this.scanPunctuator = context.punctuator(SCAN_TICK, this::scanStep);
+        this.quorumPunctuator =
+                context.punctuator(
+                        QUORUM_TICK, nowMs -> isSweepPaused.getAsBoolean() || quorumStep(nowMs));
         wakePunctuators();
     }
 
@@ -141,6 +148,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     }
 
     private Change<Void> decideShardEvent(ShardEvent event, InputRecord at) {
+        quorums.shardEventFolded(context.wallClockMs() - at.timestampMs());
         return change(List.of(decider().decide(tables, event, context.wallClockMs())), at);
     }
 
@@ -170,6 +178,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
                 }
                 if (!after.equals(row)) {
                     tables.replace(ofStream.stream(), before, after);
+                    quorums.streamChanged(ofStream.stream(), before, after);
                 }
             }
         }
@@ -197,11 +206,29 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
                 || (watermarks.timeMs() > 0 && copies.mayHaveExpired(watermarks.timeMs()));
     }
 
-    private boolean scanStep() {
+    private boolean quorumStep(long wallClockMs) {
+        if (isDeletionHeld()) {
+            return false; // A reconciliation restarts this task.
+        }
+        List<ChunkDecision> decisions = quorums.step(wallClockMs);
+        ChunkOutputs outputs = newOutputs();
+        GarbageSweep.emit(
+                decisions.stream().flatMap(decision -> decision.events().stream()).toList(),
+                outputs);
+        context.apply(change(() -> decisions.forEach(tables::store), outputs::toList));
+        return quorums.hasWaiting();
+    }
+
+    private boolean scanStep(long wallClockMs) {
+        quorums.scan(wallClockMs);
         ChunkOutputs outputs = newOutputs();
         context.apply(change(() -> disks.step(decider(), outputs), outputs::toList));
         context.apply(change(trims::step, List::of));
-        return disks.hasWork() || trims.isPending();
+        return hasScanWork();
+    }
+
+    private boolean hasScanWork() {
+        return disks.hasWork() || trims.isPending() || quorums.isScanning();
     }
 
     private Change<Void> change(List<ChunkDecision> decisions, InputRecord at) {
@@ -219,6 +246,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
 
     private void store(ChunkDecision decision) {
         tables.store(decision);
+        quorums.decided(decision);
         StreamRow stream = decision.stream() == null ? null : decision.stream().after();
         if (stream != null && (stream.pack() != null || stream.reencoded() != null)) {
             trims.applyTo(decision.chunk().stream()); // Its due time may have changed.
@@ -243,8 +271,13 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
         if (hasSweepWork()) {
             sweepPunctuator.wake();
         }
-        if (disks.hasWork() || trims.isPending()) {
+        if (hasScanWork()) {
             scanPunctuator.wake();
+        }
+        if (quorums.hasWaiting()) {
+            quorumPunctuator.wake();
+        } else {
+            quorumPunctuator.cancel(); // Even an idle step would commit a transaction.
         }
     }
 

@@ -10,7 +10,6 @@ import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
 import io.cyxcloud.placement.chunk.core.ChunkTally;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.ChunkShape;
-import io.cyxcloud.placement.row.StreamPhase;
 import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
 import io.cyxcloud.placement.store.Rows;
@@ -22,9 +21,6 @@ import org.apache.kafka.common.utils.Bytes;
  * is visited.
  */
 final class ChunkRowCounter implements CachedRowCounter.Tally<List<ChunkCount>> {
-    /** The acknowledgements of a running write reach the log within this time. */
-    private static final long ACKNOWLEDGEMENT_MS_MAX = 10_000;
-
     private final long nowMs = System.currentTimeMillis();
     private final ChunkTally tally;
     private final Rows rows;
@@ -41,30 +37,24 @@ final class ChunkRowCounter implements CachedRowCounter.Tally<List<ChunkCount>> 
         ChunkRow chunk = ChunkView.CHUNK.decode(row);
         ChunkShape shape = chunk.shape();
         if (shape == null) {
-            if (!chunk.released() && isCommitted(key)) {
+            if (!chunk.released() && isNeeded(key)) {
                 tally.addUnplaced();
             }
         } else if (!isDeleted(key, chunk)) {
-            // After a crash that destroyed its disks, the log may lack a chunk's acknowledgements.
-            // It is no write in flight, although the fold declares that only later.
+            // QuorumWatch waits anew after a restart, and status must not be healthy meanwhile.
             boolean isOverdue =
-                    !ChunkHealthEvaluator.hasQuorum(chunk)
-                            && nowMs - shape.placedMs() >= ACKNOWLEDGEMENT_MS_MAX
-                            && isCommitted(key);
+                    ChunkHealthEvaluator.awaitsQuorum(chunk)
+                            && nowMs - shape.placedMs() >= QuorumWatch.ACKNOWLEDGEMENT_MS_MAX
+                            && isNeeded(key);
             tally.add(isOverdue ? ChunkFold.evaluateOverdue(chunk) : chunk, status.unavailable());
         }
     }
 
-    /** Returns whether a version that can still be read needs the chunk. */
-    private boolean isCommitted(Bytes key) {
-        StreamId id = ChunkKeys.chunkStream(key);
-        StreamRow stream = rows.find(ChunkTables.STREAM, ChunkKeys.stream(id));
-        if (stream == null || stream.phase() != StreamPhase.KEPT || status.isGarbage(stream)) {
-            return false;
-        }
-        int first = ChunkId.of(id, stream.generations().current(), 0).index();
-        int index = ChunkKeys.chunkIndex(key);
-        return !stream.sources().isEmpty() && index >= first && index < first + stream.chunkCount();
+    private boolean isNeeded(Bytes key) {
+        StreamId stream = ChunkKeys.chunkStream(key);
+        return status.isNeeded(
+                new ChunkId(stream, ChunkKeys.chunkIndex(key)),
+                rows.find(ChunkTables.STREAM, ChunkKeys.stream(stream)));
     }
 
     /** A replay folds the deletions of shards before garbage collection releases them again. */

@@ -1,7 +1,10 @@
 package io.cyxcloud.placement.chunk;
 
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.placement.chunk.core.StreamFold;
 import io.cyxcloud.placement.chunk.core.UnavailableDisks;
 import io.cyxcloud.placement.row.StreamRow;
+import org.jspecify.annotations.Nullable;
 
 /** The state of a chunk partition that its view cannot read from the rows. */
 public interface ChunkStatus {
@@ -16,4 +19,11 @@ public interface ChunkStatus {
 
     /** Returns whether garbage collection will release the stream. Thread-safe. */
     boolean isGarbage(StreamRow stream);
+
+    /** Returns whether a version that can still be read needs the chunk. Thread-safe. */
+    default boolean isNeeded(ChunkId chunk, @Nullable StreamRow stream) {
+        return stream != null
+                && StreamFold.committedChunks(chunk.stream(), stream).contains(chunk.index())
+                && !isGarbage(stream);
+    }
 }

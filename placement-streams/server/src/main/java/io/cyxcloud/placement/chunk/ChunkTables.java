@@ -204,6 +204,13 @@ final class ChunkTables implements ChunkState {
         return due;
     }
 
+    /** Returns the last key of the due index before {@code end}, or null if there is none. */
+    @Nullable Bytes lastDueBefore(Bytes end) {
+        List<Bytes> last = new ArrayList<>();
+        rows.scanBackward(ChunkKeys.dueBefore(dueFromMs), end, (key, _) -> !last.add(key));
+        return last.isEmpty() ? null : last.getFirst();
+    }
+
     /**
      * Returns the streams with shards on a disk, starting at {@code first}, in unsigned id order.
      */

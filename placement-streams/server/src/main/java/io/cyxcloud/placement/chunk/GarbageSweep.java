@@ -40,7 +40,7 @@ final class GarbageSweep {
             return;
         }
         Map<DiskId, List<ShardId>> deletions = new TreeMap<>();
-        List<QuorumMissing> alarms = new ArrayList<>();
+        List<ChunkEvent> events = new ArrayList<>();
         int budget = CHUNKS_PER_STEP_MAX;
         for (StreamId stream : tables.due(decider.logMs(), STREAMS_PER_STEP_MAX)) {
             StreamRow row = tables.stream(stream);
@@ -55,12 +55,7 @@ final class GarbageSweep {
             tables.replace(stream, row, decision.row());
             for (ChunkDecision chunk : decision.chunks()) {
                 tables.store(chunk);
-                for (ChunkEvent event : chunk.events()) {
-                    emit(event, outputs);
-                    if (event instanceof QuorumMissing missing) {
-                        alarms.add(missing);
-                    }
-                }
+                events.addAll(chunk.events());
                 for (ShardHolder copy : chunk.deletions()) {
                     deletions
                             .computeIfAbsent(copy.disk(), _ -> new ArrayList<>())
@@ -68,7 +63,19 @@ final class GarbageSweep {
                 }
             }
         }
+        emit(events, outputs);
         deletions.forEach((disk, shards) -> outputs.addDeletions(disk, shards, decider.logMs()));
+    }
+
+    /** Emits the events of released and overdue chunks, and logs those without a quorum. */
+    static void emit(List<ChunkEvent> events, ChunkOutputs outputs) {
+        List<QuorumMissing> alarms = new ArrayList<>();
+        for (ChunkEvent event : events) {
+            emit(event, outputs);
+            if (event instanceof QuorumMissing missing) {
+                alarms.add(missing);
+            }
+        }
         if (!alarms.isEmpty()) {
             LOG.error(
                     "{} committed chunks have too few acknowledged shards in the log; the first, {},"

@@ -268,7 +268,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
         return rows;
     }
 
-    private static FoldLimits limits(long horizonMs) {
+    static FoldLimits limits(long horizonMs) {
         return new FoldLimits(
                 MembershipLimits.DEFAULT,
                 GarbageLimits.of(horizonMs, 3 * LEASE_MS),

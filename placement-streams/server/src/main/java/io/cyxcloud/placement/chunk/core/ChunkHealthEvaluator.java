@@ -30,6 +30,11 @@ public final class ChunkHealthEvaluator {
         return row.shape() != null && row.storedMax() >= row.shape().scheme().writeQuorum();
     }
 
+    /** Returns whether a placed chunk is below its write quorum and still counts as in flight. */
+    public static boolean awaitsQuorum(ChunkRow row) {
+        return row.shape() != null && !row.released() && !row.overdue() && !hasQuorum(row);
+    }
+
     /** Returns the indexes of the shards stored on disks that are not down. */
     static BitSet availableShards(ChunkRow row, UnavailableDisks unavailable) {
         return stored(

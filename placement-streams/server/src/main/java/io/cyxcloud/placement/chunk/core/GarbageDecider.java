@@ -98,10 +98,9 @@ public record GarbageDecider(
         List<ChunkDecision> decisions = new ArrayList<>();
         long recheckMs = 0;
         int cost = 0;
-        int start = ChunkId.of(stream, row.generations().current(), 0).index();
-        int end = start + row.chunkCount();
-        for (int first = start; first < end; first += CHUNKS_PER_READ_MAX) {
-            int count = Math.min(CHUNKS_PER_READ_MAX, end - first);
+        CommittedChunks committed = StreamFold.committedChunks(stream, row);
+        for (int first = committed.first(); first < committed.end(); first += CHUNKS_PER_READ_MAX) {
+            int count = Math.min(CHUNKS_PER_READ_MAX, committed.end() - first);
             Map<Integer, ChunkRow> page = new HashMap<>();
             state.chunks(stream, first, count)
                     .forEach(chunk -> page.put(chunk.index(), chunk.row()));
@@ -110,16 +109,15 @@ public record GarbageDecider(
                 ChunkId id = new ChunkId(stream, index);
                 ChunkRow before = page.getOrDefault(index, ChunkRow.EMPTY);
                 ChunkShape shape = before.shape();
-                ChunkRow after = ChunkFold.evaluateOverdue(before);
                 if (shape == null) {
                     decisions.add(
                             ChunkDecision.of(
                                     id, null, List.of(new QuorumMissing(id, before.storedMax()))));
-                } else if (!after.equals(before)) {
+                } else if (!ChunkFold.evaluateOverdue(before).equals(before)) {
                     long overdueMs = shape.placedMs() + limits.checkAfterMs();
                     recheckMs = Math.max(recheckMs, overdueMs);
                     if (overdueMs <= logMs) {
-                        decisions.add(overdue(id, before, after));
+                        decisions.add(overdue(id, before, unavailable));
                     }
                 }
             }
@@ -128,7 +126,10 @@ public record GarbageDecider(
                 StreamFold.checkedUpTo(row, logMs, recheckMs, limits), decisions, cost);
     }
 
-    private ChunkDecision overdue(ChunkId chunk, ChunkRow before, ChunkRow after) {
+    /** Declares the unacknowledged shards of a committed chunk missing, which starts its repair. */
+    public static ChunkDecision overdue(
+            ChunkId chunk, ChunkRow before, UnavailableDisks unavailable) {
+        ChunkRow after = ChunkFold.evaluateOverdue(before);
         List<ChunkEvent> events = new ArrayList<>();
         if (!ChunkHealthEvaluator.hasQuorum(before)) {
             events.add(new QuorumMissing(chunk, before.storedMax()));

@@ -7,9 +7,11 @@ import io.cyxcloud.events.chunk.StreamEvent.PackReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.PackReleased;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
+import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.OwnerId;
+import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamSlice;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.row.SharingRow;
@@ -60,6 +62,22 @@ public final class StreamFold {
     /** Returns whether the stream's shards are to be deleted at a log time, in Unix ms. */
     public static boolean isGarbage(StreamRow row, long logMs, GarbageLimits limits) {
         return isBeingDeleted(row) || due(row, logMs, limits) == Due.DELETE;
+    }
+
+    /**
+     * Returns the chunks that must have their write quorum, because the stream was committed and is
+     * kept. That includes a released stream, which is readable during the history window.
+     */
+    public static CommittedChunks committedChunks(StreamId stream, @Nullable StreamRow row) {
+        if (row == null || !isCommitted(row)) {
+            return CommittedChunks.NONE;
+        }
+        int first = ChunkId.of(stream, row.generations().current(), 0).index();
+        return new CommittedChunks(first, first + row.chunkCount());
+    }
+
+    private static boolean isCommitted(StreamRow row) {
+        return row.phase() == StreamPhase.KEPT && !row.sources().isEmpty();
     }
 
     /** Returns whether the event is a repetition from before the row's last command. */
@@ -338,9 +356,7 @@ public final class StreamFold {
                 if (endMs > 0 && endMs <= nowMs) {
                     yield Due.DELETE;
                 }
-                // also checked if released, because it is readable during the history window
-                boolean committed = !row.sources().isEmpty();
-                yield committed && row.checkMs() > 0 && row.checkMs() <= nowMs
+                yield isCommitted(row) && row.checkMs() > 0 && row.checkMs() <= nowMs
                         ? Due.CHECK
                         : Due.NOTHING;
             }

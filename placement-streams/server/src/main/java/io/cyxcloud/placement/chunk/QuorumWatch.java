@@ -1,0 +1,178 @@
+package io.cyxcloud.placement.chunk;
+
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.chunk.core.ChunkDecision;
+import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
+import io.cyxcloud.placement.chunk.core.ChunkState.Chunk;
+import io.cyxcloud.placement.chunk.core.CommittedChunks;
+import io.cyxcloud.placement.chunk.core.GarbageDecider;
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.placement.chunk.core.StreamFold;
+import io.cyxcloud.placement.row.ChunkRow;
+import io.cyxcloud.placement.row.StreamRow;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the committed chunks that stay below their write quorum, as after a crash that destroyed
+ * disks before they had published their acknowledgements. {@link GarbageDecider} finds them too,
+ * but log time advances only every few minutes.
+ *
+ * <p>A commit often overtakes the acknowledgements, so the waiting chunks are kept in memory, where
+ * they cost no record. A task that opens finds them again by scanning the streams whose check is
+ * still to come. The wall clock only brings that check forward: once it is due in log time, a
+ * replay has the same rows.
+ *
+ * <p>Confined to the task's thread.
+ */
+final class QuorumWatch {
+    /** The acknowledgements of a running write reach the log within this time. */
+    static final long ACKNOWLEDGEMENT_MS_MAX = 10_000;
+
+    /** A longer gap between steps is a stall or a clock jump, in which nothing was folded. */
+    private static final long STEP_MS_MAX = 2_000;
+
+    /** About 10 MB. A scan finds the chunks that did not fit. */
+    private static final int WAITING_MAX = 100_000;
+
+    /** Keeps a step at about 10 ms. */
+    private static final int CHUNKS_PER_STEP_MAX = 500;
+
+    private static final Bytes INDEX_END = ChunkKeys.dueBefore(Long.MAX_VALUE);
+
+    private final ChunkTables tables;
+    private final ChunkStatus status;
+    private final GarbageLimits limits;
+
+    /** The {@link #watchedMs} at which each chunk began to wait, oldest first. */
+    private final SequencedMap<ChunkId, Long> waiting = new LinkedHashMap<>();
+
+    /** The end of the part of the due index that is still to scan; null if there is none. */
+    private @Nullable Bytes scanEnd = INDEX_END;
+
+    /** The time for which the fold has been running and current while chunks waited. */
+    private long watchedMs;
+
+    private long lastStepMs;
+    private boolean isCatchingUp;
+
+    QuorumWatch(ChunkTables tables, ChunkStatus status, GarbageLimits limits) {
+        this.tables = tables;
+        this.status = status;
+        this.limits = limits;
+    }
+
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    boolean isScanning() {
+        return scanEnd != null;
+    }
+
+    /** Notes a stored change of a stream's row, which may be a commit. */
+    void streamChanged(StreamId stream, @Nullable StreamRow before, StreamRow after) {
+        CommittedChunks committed = StreamFold.committedChunks(stream, after);
+        if (!committed.equals(StreamFold.committedChunks(stream, before))) {
+            watch(stream, committed);
+        }
+    }
+
+    /** Notes a stored decision, which may bring a quorum, or a placement after its commit. */
+    void decided(ChunkDecision decision) {
+        ChunkId chunk = decision.chunk();
+        ChunkDecision.StreamChange change = decision.stream();
+        StreamRow stream = change == null ? null : change.after();
+        if (change != null && stream != null) {
+            streamChanged(chunk.stream(), change.before(), stream);
+        }
+        ChunkRow row = decision.row();
+        if (row == null) {
+            return;
+        }
+        if (!ChunkHealthEvaluator.awaitsQuorum(row)) {
+            waiting.remove(chunk);
+        } else if (StreamFold.committedChunks(chunk.stream(), stream).contains(chunk.index())) {
+            add(chunk);
+        }
+    }
+
+    /** Notes the age of a folded shard event. After an old one, more may be in the log already. */
+    void shardEventFolded(long ageMs) {
+        isCatchingUp |= ageMs > ACKNOWLEDGEMENT_MS_MAX;
+    }
+
+    /** Advances the scan by one step. It begins with the last writes, which a crash affects. */
+    void scan(long wallClockMs) {
+        if (wallClockMs == Long.MAX_VALUE) {
+            scanEnd = null; // An offline replay has no clock.
+            return;
+        }
+        // Later entries are deletions. The factor allows for a clock that is behind the log's.
+        Bytes end = ChunkKeys.dueBefore(wallClockMs + 2 * limits.checkAfterMs());
+        int budget = CHUNKS_PER_STEP_MAX;
+        while (scanEnd != null && budget > 0 && waiting.size() <= WAITING_MAX / 2) {
+            Bytes key = tables.lastDueBefore(scanEnd.compareTo(end) < 0 ? scanEnd : end);
+            scanEnd = key;
+            if (key != null) {
+                StreamId stream = ChunkKeys.dueStream(key);
+                CommittedChunks committed =
+                        StreamFold.committedChunks(stream, tables.stream(stream));
+                watch(stream, committed);
+                budget -= 1 + committed.count();
+            }
+        }
+    }
+
+    /** Returns the decisions that declare the chunks overdue that have waited long enough. */
+    List<ChunkDecision> step(long wallClockMs) {
+        if (!isCatchingUp) {
+            watchedMs += Math.clamp(wallClockMs - lastStepMs, 0, STEP_MS_MAX);
+        }
+        lastStepMs = wallClockMs;
+        isCatchingUp = false;
+        List<ChunkDecision> decisions = new ArrayList<>();
+        for (int i = 0; i < CHUNKS_PER_STEP_MAX && !waiting.isEmpty(); i++) {
+            Map.Entry<ChunkId, Long> oldest = waiting.firstEntry();
+            // A chunk may have begun to wait just before the end of its first step.
+            if (watchedMs - oldest.getValue() < ACKNOWLEDGEMENT_MS_MAX + STEP_MS_MAX) {
+                break;
+            }
+            ChunkId chunk = oldest.getKey();
+            waiting.remove(chunk);
+            ChunkRow row = tables.chunk(chunk);
+            if (row != null
+                    && ChunkHealthEvaluator.awaitsQuorum(row)
+                    && status.isNeeded(chunk, tables.stream(chunk.stream()))) {
+                decisions.add(GarbageDecider.overdue(chunk, row, status.unavailable()));
+            }
+        }
+        return decisions;
+    }
+
+    private void watch(StreamId stream, CommittedChunks committed) {
+        if (committed.count() == 0) {
+            return;
+        }
+        for (Chunk chunk : tables.chunks(stream, committed.first(), committed.count())) {
+            if (committed.contains(chunk.index())
+                    && ChunkHealthEvaluator.awaitsQuorum(chunk.row())) {
+                add(new ChunkId(stream, chunk.index()));
+            }
+        }
+    }
+
+    private void add(ChunkId chunk) {
+        if (waiting.size() < WAITING_MAX) {
+            waiting.putIfAbsent(chunk, watchedMs);
+        } else {
+            scanEnd = INDEX_END;
+        }
+    }
+}
