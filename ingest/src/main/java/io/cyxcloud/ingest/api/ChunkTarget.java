@@ -56,14 +56,15 @@ public record ChunkTarget(
      */
     public void requireQuorum(StorageClass storageClass) {
         int quorum = storageClass.scheme().writeQuorum();
-        if (usableCount() < quorum) {
-            if (usableCount() + fullCount() >= quorum) {
+        int usableCount = usableCount();
+        if (usableCount < quorum) {
+            if (usableCount + fullCount() >= quorum) {
                 throw IngestException.disksFull(fullCount());
             }
             throw new IngestException(
                     IngestException.Kind.TOO_FEW_DISKS,
                     "%d of %d shards must be stored, only %d disks can accept one"
-                            .formatted(quorum, storageClass.scheme().totalShards(), usableCount()));
+                            .formatted(quorum, storageClass.scheme().totalShards(), usableCount));
         }
     }
 }
