@@ -120,8 +120,13 @@ final class DiskMonitor {
             recordStates();
         }
         for (Map.Entry<Bay, Inspection> entry : found.entrySet()) {
-            if (entry.getValue() instanceof Inspection.Blank
-                    && (isFirstStart || !healthy.isEmpty())) {
+            if (!(entry.getValue() instanceof Inspection.Blank blank)) {
+                continue;
+            }
+            // --resume and recover declare disks lost after this, so the first round decides.
+            boolean isUndecided =
+                    absent().size() > 1 && missingMount(entry.getKey(), blank).isEmpty();
+            if (isFirstStart || !(healthy.isEmpty() || isUndecided)) {
                 consider(entry.getKey(), entry.getValue());
             }
         }
@@ -370,17 +375,24 @@ final class DiskMonitor {
                 .findFirst();
     }
 
-    private Optional<String> format(Bay bay, Inspection.Blank blank) throws IOException {
+    private Optional<Path> missingMount(Bay bay, Inspection.Blank blank) {
         List<DiskEntry> known = new ArrayList<>(atStart);
         known.addAll(roster.self().disks());
-        Optional<Path> missing = blank.mount().missing(bay.path(), known);
+        return blank.mount().missing(bay.path(), known);
+    }
+
+    private List<DiskEntry> absent() {
+        return roster.self().memberDisks().stream().filter(old -> find(old).isEmpty()).toList();
+    }
+
+    private Optional<String> format(Bay bay, Inspection.Blank blank) throws IOException {
+        Optional<Path> missing = missingMount(bay, blank);
         if (missing.isPresent()) {
             return Optional.of("is not used, because %s is not mounted".formatted(missing.get()));
         }
         // Several empty disks are more likely to be wrongly mounted than new. At other paths, they
         // would widen the erasure code beyond the disks that work.
-        List<DiskEntry> absent =
-                roster.self().memberDisks().stream().filter(old -> find(old).isEmpty()).toList();
+        List<DiskEntry> absent = absent();
         if (absent.size() > 1) {
             return Optional.of(
                     ("is empty, but is not used, because several disks are missing: %s. Bring them"

@@ -283,6 +283,24 @@ class DiskSetTest {
     }
 
     @Test
+    void anEmptyDiskIsNoProblemIfTheStartDeclaresTheMissingOnesLost() throws Exception {
+        start("a", "b", "c");
+        closeAll();
+        DirectoryTree.delete(root.resolve("a"));
+        DirectoryTree.delete(root.resolve("b"));
+
+        Started machine = start("a", "b", "c");
+        assertThat(machine.disks.problems()).isEmpty();
+        machine.roster.updateSelf(self ->
+                self.withDisk(1, disk -> disk.withState(DiskState.RETIRED))
+                        .withDisk(2, disk -> disk.withState(DiskState.RETIRED)));
+        machine.rounds(4);
+
+        assertThat(machine.disks.problems()).isEmpty();
+        assertThat(events).containsExactly("added m1-d4", "added m1-d5");
+    }
+
+    @Test
     void noDiskIsAddedWhileSeveralAreMissing() throws Exception {
         start("a", "b", "c");
         closeAll();
