@@ -85,7 +85,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     final AtomicInteger locateCount = new AtomicInteger();
     volatile boolean logUnavailable;
     volatile boolean mispredicts;
-    volatile int perHostMax = 1;
+    volatile int perMachineMax = 1;
 
     /** The scheme that fits STANDARD to this cluster. */
     volatile RedundancyScheme standardScheme = RedundancyScheme.RS_10_4;
@@ -337,7 +337,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
                         storageClass.perDatacenterMax(
                                 (int) datacenters.stream().filter(storageClass::allows).count()),
                         total,
-                        perHostMax);
+                        perMachineMax);
         return new ChunkTarget(
                 7, order.subList(0, total), order.subList(total, order.size()), limits);
     }

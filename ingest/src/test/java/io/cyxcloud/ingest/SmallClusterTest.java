@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the data path with the schemes and the hosts of small clusters. */
+/** Tests the data path with the schemes and the machines of small clusters. */
 @Timeout(120)
 class SmallClusterTest {
     private static final long MEMORY = 64L << 20;
@@ -91,11 +91,11 @@ class SmallClusterTest {
                 .until(() -> path.freeBytes() == MEMORY);
     }
 
-    /** Adds one disk per letter, on the host of that name. A dash is a disk without a host name. */
-    private void layout(String hosts, int k, int m) {
-        for (int i = 0; i < hosts.length(); i++) {
-            char host = hosts.charAt(i);
-            var location = new DiskLocation("dc", "r", host == '-' ? "" : "" + host, "");
+    /** Adds one disk per letter, on the machine of that name. A dash is a disk without a machine name. */
+    private void layout(String machines, int k, int m) {
+        for (int i = 0; i < machines.length(); i++) {
+            char machine = machines.charAt(i);
+            var location = new DiskLocation("dc", "r", machine == '-' ? "" : "" + machine, "");
             cluster.disks.add(
                     new DiskInfo(
                             disk(cluster.disks.size()),
@@ -105,7 +105,7 @@ class SmallClusterTest {
                             DiskHealth.HEALTHY));
         }
         cluster.standardScheme = RedundancyScheme.reedSolomon(k, m);
-        cluster.perHostMax = Math.max(1, m - 1);
+        cluster.perMachineMax = Math.max(1, m - 1);
     }
 
     private static DiskId disk(int index) {
@@ -203,7 +203,7 @@ class SmallClusterTest {
     }
 
     @Test
-    void aShardIsNotRedirectedToAFullHost() throws IOException {
+    void aShardIsNotRedirectedToAFullMachine() throws IOException {
         layout("aabbccac", 3, 3);
         cluster.faults.put(disk(4), SimulatedCluster.Fault.KNOWN_DOWN);
         cluster.faults.put(disk(5), SimulatedCluster.Fault.KNOWN_DOWN);
@@ -223,7 +223,7 @@ class SmallClusterTest {
 
     /** Neither the grace period nor a request timeout would end these writes. */
     @Test
-    void aSilentHostDoesNotBlockWrites() throws IOException {
+    void aSilentMachineDoesNotBlockWrites() throws IOException {
         layout("aabbcc", 3, 3);
         cluster.faults.put(disk(4), SimulatedCluster.Fault.HANGS);
         cluster.faults.put(disk(5), SimulatedCluster.Fault.HANGS);

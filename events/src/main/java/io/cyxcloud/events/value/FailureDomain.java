@@ -6,7 +6,7 @@ import java.util.Collection;
 public enum FailureDomain {
     DATACENTER,
     RACK,
-    HOST,
+    MACHINE,
     /** A single disk. */
     DISK;
 
@@ -16,7 +16,7 @@ public enum FailureDomain {
         return switch (this) {
             case DATACENTER -> at.datacenter();
             case RACK -> at.datacenter() + "/" + at.rack();
-            case HOST -> at.machine().isEmpty() ? disk.id().value() : at.toString();
+            case MACHINE -> at.machine().isEmpty() ? disk.id().value() : at.toString();
             case DISK -> disk.id().value();
         };
     }
@@ -28,7 +28,7 @@ public enum FailureDomain {
         return switch (this) {
             case DATACENTER -> a.datacenter().equals(b.datacenter());
             case RACK -> a.rack().equals(b.rack()) && DATACENTER.holdsBoth(first, second);
-            case HOST ->
+            case MACHINE ->
                     a.machine().isEmpty()
                             ? DISK.holdsBoth(first, second)
                             : a.machine().equals(b.machine()) && RACK.holdsBoth(first, second);

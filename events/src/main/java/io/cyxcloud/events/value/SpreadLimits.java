@@ -3,7 +3,7 @@ package io.cyxcloud.events.value;
 import java.util.Collection;
 
 /** The most shards of one chunk that a failure domain may hold. A disk holds one. */
-public record SpreadLimits(int datacenter, int rack, int host) {
+public record SpreadLimits(int datacenter, int rack, int machine) {
     public static final SpreadLimits NONE =
             new SpreadLimits(
                     RedundancyScheme.SHARDS_MAX,
@@ -15,7 +15,7 @@ public record SpreadLimits(int datacenter, int rack, int host) {
         return switch (kind) {
             case DATACENTER -> datacenter;
             case RACK -> rack;
-            case HOST -> host;
+            case MACHINE -> machine;
             case DISK -> 1;
         };
     }
@@ -32,11 +32,11 @@ public record SpreadLimits(int datacenter, int rack, int host) {
         return true;
     }
 
-    /** Returns these limits with another one for racks, hosts or datacenters. */
+    /** Returns these limits with another one for racks, machines or datacenters. */
     public SpreadLimits with(FailureDomain kind, int limit) {
         return new SpreadLimits(
                 kind == FailureDomain.DATACENTER ? limit : datacenter,
                 kind == FailureDomain.RACK ? limit : rack,
-                kind == FailureDomain.HOST ? limit : host);
+                kind == FailureDomain.MACHINE ? limit : machine);
     }
 }

@@ -16,7 +16,7 @@ import java.util.List;
  *     shards
  * @param alternates fallback disks, in placement order, for shards that their primary disk does not
  *     accept
- * @param limits the limits that the disks satisfy. A redirect never exceeds the limit of a host
+ * @param limits the limits that the disks satisfy. A redirect never exceeds the limit of a machine
  */
 public record ChunkTarget(
         long mapEpoch, List<DiskInfo> disks, List<DiskInfo> alternates, SpreadLimits limits) {
@@ -42,7 +42,7 @@ public record ChunkTarget(
         for (int i = 0; i < alternates.size() && usable.size() < disks.size(); i++) {
             DiskInfo disk = alternates.get(i);
             if (disk.health().acceptsShards()
-                    && FailureDomain.HOST.countWith(disk, usable) < limits.host()) {
+                    && FailureDomain.MACHINE.countWith(disk, usable) < limits.machine()) {
                 usable.add(disk);
             }
         }

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores one chunk. One thread at a time encodes and hashes each stripe and sends its cells to the
  * disks. With the last stripe it appends the placement. Cells that are outstanding when the quorum
- * is reached, including the {@link HostQuorum}, continue in the background.
+ * is reached, including the {@link MachineQuorum}, continue in the background.
  *
  * <p>The second stripe is sent only when every disk has consumed the first. Until then, a shard
  * whose disk fails or stalls is redirected to an alternate disk. Later it is lost, and reported for
@@ -417,7 +417,7 @@ final class ChunkPush {
 
     private void checkDurable() {
         if (!isDone() && hasWriteQuorum()) {
-            durable = !HostQuorum.isPending(pushes, storageClass.scheme(), parts.directory());
+            durable = !MachineQuorum.isPending(pushes, storageClass.scheme(), parts.directory());
             notifyAll();
         }
     }

@@ -33,7 +33,7 @@ record WriterDependencies(
      * A machine that is cut off may take the failure detector with it, so the cluster map shows the
      * outage late. Writers must notice it by themselves.
      */
-    private static final long HOST_SILENCE_MS_MAX = 2_000;
+    private static final long MACHINE_SILENCE_MS_MAX = 2_000;
 
     DiskBacklog backlog(DiskInfo disk) {
         DiskBacklog known = backlogs.get(disk.id());
@@ -42,7 +42,7 @@ record WriterDependencies(
         }
         long bytesMax = config.bytesInFlightMax() / BACKLOG_BUDGET_DIVISOR;
         long silenceMsMax =
-                disk.location().machine().isEmpty() ? Long.MAX_VALUE : HOST_SILENCE_MS_MAX;
+                disk.location().machine().isEmpty() ? Long.MAX_VALUE : MACHINE_SILENCE_MS_MAX;
         return backlogs.computeIfAbsent(
                 disk.id(), _ -> new DiskBacklog(bytesMax, config.stallGraceMs(), silenceMsMax));
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Chooses the target disks for the shards of one chunk. It prefers the replacement that an operator
  * named for the shard's disk, then the original disk if it is alive and writable, then placement's
  * choice. It never puts two shards on one disk, exceeds a failure domain's limit, or leaves the
- * chunk's region. Racks and then hosts with fewer shards of the chunk come first.
+ * chunk's region. Racks and then machines with fewer shards of the chunk come first.
  *
  * <p>Each shard index is counted on one of its copies. A disk with only a spare copy, such as one
  * that returned after its shard was rebuilt, is used when no other disk is eligible. A disk whose
@@ -118,7 +118,7 @@ final class RepairTargets {
 
     /**
      * Counts an index on one of its disks, preferring an unoccupied disk in the emptiest datacenter
-     * and host. A copy on a draining disk comes last: the copy that was made from it is not spare.
+     * and machine. A copy on a draining disk comes last: the copy that was made from it is not spare.
      */
     private void count(List<DiskInfo> disks) {
         disks.stream()
@@ -128,7 +128,7 @@ final class RepairTargets {
                                 .thenComparingInt(
                                         disk -> FailureDomain.DATACENTER.countWith(disk, counted))
                                 .thenComparingInt(
-                                        disk -> FailureDomain.HOST.countWith(disk, counted)))
+                                        disk -> FailureDomain.MACHINE.countWith(disk, counted)))
                 .ifPresent(this::occupy);
     }
 
@@ -209,7 +209,7 @@ final class RepairTargets {
         Comparator<DiskInfo> emptiest =
                 Comparator.comparingInt(
                                 (DiskInfo disk) -> FailureDomain.RACK.countWith(disk, counted))
-                        .thenComparingInt(disk -> FailureDomain.HOST.countWith(disk, counted));
+                        .thenComparingInt(disk -> FailureDomain.MACHINE.countWith(disk, counted));
         return preferred().stream()
                 .filter(free)
                 .reduce((best, disk) -> emptiest.compare(disk, best) < 0 ? disk : best);

@@ -124,7 +124,7 @@ public final class StatusJson {
                         .put("count", log.replicaCount())
                         .put("inSync", log.inSyncCount())
                         .put("replicaLoss", log.replicaLoss().name().toLowerCase(Locale.ROOT))
-                        .put("machineLoss", log.hostLoss().name().toLowerCase(Locale.ROOT))
+                        .put("machineLoss", log.machineLoss().name().toLowerCase(Locale.ROOT))
                         .put("summary", log.summary());
         ArrayNode replicas = json.putArray("replicas");
         for (LogRedundancy.Replica replica : log.replicas()) {

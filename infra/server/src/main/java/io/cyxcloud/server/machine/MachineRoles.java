@@ -220,7 +220,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                         .filter(node -> node.adminState() == null && !node.full())
                         .count();
         return new WriteShare(
-                (int) Math.min(diskCount, SpreadRules.limits(map, standard).host()),
+                (int) Math.min(diskCount, SpreadRules.limits(map, standard).machine()),
                 standard.scheme().writeQuorum());
     }
 

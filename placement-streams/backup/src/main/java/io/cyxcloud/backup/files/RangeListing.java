@@ -94,7 +94,7 @@ record RangeListing(
         ClusterMap map =
                 new ClusterMap(
                         0, disks.stream().sorted(Comparator.comparing(DiskInfo::id)).toList());
-        // A recovery without a log knows only the number of disks. It assumes three equal hosts.
+        // A recovery without a log knows only the number of disks. It assumes three equal machines.
         int quorum =
                 StandardClass.members(map).isEmpty()
                         ? Math.max(1, Math.ceilDiv(2 * disks.size(), 3))

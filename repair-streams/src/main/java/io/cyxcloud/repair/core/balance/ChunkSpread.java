@@ -65,7 +65,7 @@ final class ChunkSpread {
 
     /**
      * Picks one copy per shard, preferring an unshared disk and then the emptiest datacenter and
-     * host.
+     * machine.
      */
     private static Map<Integer, DiskInfo> best(Map<Integer, List<DiskInfo>> copies) {
         Map<Integer, DiskInfo> chosen = new TreeMap<>();
@@ -75,7 +75,7 @@ final class ChunkSpread {
                         .thenComparingInt(
                                 disk -> FailureDomain.DATACENTER.countWith(disk, chosen.values()))
                         .thenComparingInt(
-                                disk -> FailureDomain.HOST.countWith(disk, chosen.values()));
+                                disk -> FailureDomain.MACHINE.countWith(disk, chosen.values()));
         copies.entrySet().stream()
                 .sorted(Comparator.comparingInt(shard -> shard.getValue().size()))
                 .forEach(shard ->
@@ -124,20 +124,20 @@ final class ChunkSpread {
     }
 
     /**
-     * Returns all shards in datacenters, racks and hosts that exceed their limits. Those of the
-     * widest and most crowded domains come first, and within them those of the fullest hosts.
+     * Returns all shards in datacenters, racks and machines that exceed their limits. Those of the
+     * widest and most crowded domains come first, and within them those of the fullest machines.
      */
     List<Integer> inCrowdedDomains() {
         Set<Integer> crowded = new LinkedHashSet<>();
         for (FailureDomain kind :
-                List.of(FailureDomain.DATACENTER, FailureDomain.RACK, FailureDomain.HOST)) {
+                List.of(FailureDomain.DATACENTER, FailureDomain.RACK, FailureDomain.MACHINE)) {
             disks.keySet().stream()
                     .filter(index -> shardsIn(kind, index) > limits.of(kind))
                     .sorted(
                             Comparator.comparingInt((Integer index) -> -shardsIn(kind, index))
                                     .thenComparing(index -> kind.nameOf(disk(index)))
                                     .thenComparingInt(
-                                            index -> -shardsIn(FailureDomain.HOST, index)))
+                                            index -> -shardsIn(FailureDomain.MACHINE, index)))
                     .forEach(crowded::add);
         }
         return List.copyOf(crowded);

@@ -25,7 +25,7 @@ public record LogRedundancy(List<Replica> replicas, List<Partition> partitions) 
      * @param name its disk, such as {@code m1-d2}, or {@code broker 3} if it is run separately
      * @param voter false for all brokers if the controllers are separate or unknown
      */
-    public record Replica(int id, String name, String host, boolean live, boolean voter) {}
+    public record Replica(int id, String name, String machine, boolean live, boolean voter) {}
 
     /**
      * A partition, with broker ids.
@@ -36,7 +36,7 @@ public record LogRedundancy(List<Replica> replicas, List<Partition> partitions) 
      */
     public record Partition(Set<Integer> replicas, Set<Integer> inSync, int minInSync) {}
 
-    /** The effect of the worst loss of one replica or host. */
+    /** The effect of the worst loss of one replica or machine. */
     public enum Loss {
         DATA_LOST,
         WRITES_STOP,
@@ -73,8 +73,8 @@ public record LogRedundancy(List<Replica> replicas, List<Partition> partitions) 
         return worstLoss(Replica::name);
     }
 
-    public Loss hostLoss() {
-        return worstLoss(Replica::host);
+    public Loss machineLoss() {
+        return worstLoss(Replica::machine);
     }
 
     /** Describes the replicas in one line. */

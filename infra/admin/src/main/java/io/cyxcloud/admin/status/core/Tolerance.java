@@ -108,7 +108,7 @@ public record Tolerance(List<Domains> domains, String statement) {
             LogRedundancy.Replica replica, FailureDomain kind, ClusterMap map) {
         return switch (kind) {
             case DISK -> replica.name();
-            case HOST -> replica.host();
+            case MACHINE -> replica.machine();
             case RACK, DATACENTER ->
                     StandardClass.members(map).stream()
                             .filter(disk -> isOnMachineOf(replica, disk))
@@ -157,7 +157,7 @@ public record Tolerance(List<Domains> domains, String statement) {
         for (Domains entry : domains) {
             int count = tolerated.applyAsInt(entry);
             if (count > 0
-                    && (entry.kind() == FailureDomain.HOST || entry.count() != narrowerCount)) {
+                    && (entry.kind() == FailureDomain.MACHINE || entry.count() != narrowerCount)) {
                 parts.add("any " + Protection.counted(count, entry.kind()));
             }
             narrowerCount = entry.count();

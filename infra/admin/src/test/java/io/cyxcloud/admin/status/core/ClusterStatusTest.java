@@ -154,19 +154,19 @@ class ClusterStatusTest {
     }
 
     /**
-     * Each letter is a disk's host, and a capital letter is a silent disk. The first disks have one
+     * Each letter is a disk's machine, and a capital letter is a silent disk. The first disks have one
      * shard of 10 bytes each, and all have 60 of 1,000 bytes free.
      */
     private ClusterStatus status(String disks, int k, int m, int shards) {
         List<DiskStatus> nodes = new ArrayList<>();
         for (int i = 0; i < disks.length(); i++) {
-            String host = "m" + (Character.toLowerCase(disks.charAt(i)) - 'a' + 1);
+            String machine = "m" + (Character.toLowerCase(disks.charAt(i)) - 'a' + 1);
             boolean silent = Character.isUpperCase(disks.charAt(i));
             var info =
                     new DiskInfo(
-                            new DiskId(host + "-d" + (i + 1)),
-                            new DiskLocation("dc", hasRacks ? host : "r", host, fileSystem),
-                            new DiskEndpoint(host, 1),
+                            new DiskId(machine + "-d" + (i + 1)),
+                            new DiskLocation("dc", hasRacks ? machine : "r", machine, fileSystem),
+                            new DiskEndpoint(machine, 1),
                             1_000,
                             silent ? DiskHealth.SUSPECTED : DiskHealth.HEALTHY);
             nodes.add(

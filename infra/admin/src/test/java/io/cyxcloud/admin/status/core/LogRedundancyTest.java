@@ -28,9 +28,9 @@ class LogRedundancyTest {
                     abC | 2 | WRITES_STOP | WRITES_STOP
                     aaB | 3 | WRITES_STOP | DATA_LOST
                     """)
-    void ratesTheWorstLoss(String hosts, int minInSync, Loss replica, Loss host) {
-        assertThat(log(hosts, minInSync).replicaLoss()).isEqualTo(replica);
-        assertThat(log(hosts, minInSync).hostLoss()).isEqualTo(host);
+    void ratesTheWorstLoss(String machines, int minInSync, Loss replica, Loss machine) {
+        assertThat(log(machines, minInSync).replicaLoss()).isEqualTo(replica);
+        assertThat(log(machines, minInSync).machineLoss()).isEqualTo(machine);
     }
 
     @Test
@@ -42,21 +42,21 @@ class LogRedundancyTest {
                 .isEqualTo("2 of 3 replicas in sync on r0, r1, r2 (down)");
     }
 
-    /** Each letter is a replica's host. A capital letter is a replica that is down. */
-    static LogRedundancy log(String hosts, int minInSync) {
+    /** Each letter is a replica's machine. A capital letter is a replica that is down. */
+    static LogRedundancy log(String machines, int minInSync) {
         List<LogRedundancy.Replica> replicas =
-                IntStream.range(0, hosts.length())
+                IntStream.range(0, machines.length())
                         .mapToObj(id -> {
-                            char host = hosts.charAt(id);
+                            char machine = machines.charAt(id);
                             return new LogRedundancy.Replica(
                                     id,
                                     "r" + id,
-                                    Character.toString(Character.toLowerCase(host)),
-                                    Character.isLowerCase(host),
+                                    Character.toString(Character.toLowerCase(machine)),
+                                    Character.isLowerCase(machine),
                                     true);
                         })
                         .toList();
-        Set<Integer> all = IntStream.range(0, hosts.length()).boxed().collect(Collectors.toSet());
+        Set<Integer> all = IntStream.range(0, machines.length()).boxed().collect(Collectors.toSet());
         Set<Integer> live =
                 all.stream().filter(id -> replicas.get(id).live()).collect(Collectors.toSet());
         return new LogRedundancy(

@@ -102,7 +102,7 @@ public final class ChunkCheck {
                                             .thenComparingInt(n ->
                                                     FailureDomain.DATACENTER.countWith(n, taken))
                                             .thenComparingInt(
-                                                    n -> FailureDomain.HOST.countWith(n, taken)))
+                                                    n -> FailureDomain.MACHINE.countWith(n, taken)))
                             .orElseThrow();
             if (taken.contains(disk)) {
                 sharedDisk = Optional.of("two shards on " + disk.id());
@@ -114,7 +114,7 @@ public final class ChunkCheck {
                         location.placementRules(), rules -> Placement.limits(map, rules));
         List<DiskInfo> distinct = taken.stream().distinct().toList();
         for (FailureDomain kind :
-                List.of(FailureDomain.DATACENTER, FailureDomain.RACK, FailureDomain.HOST)) {
+                List.of(FailureDomain.DATACENTER, FailureDomain.RACK, FailureDomain.MACHINE)) {
             for (DiskInfo disk : taken) {
                 int count =
                         kind.countWith(disk, kind == FailureDomain.DATACENTER ? taken : distinct);

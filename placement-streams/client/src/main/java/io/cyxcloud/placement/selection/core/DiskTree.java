@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of disks as a tree of failure domains: datacenters, racks, hosts and disks. Immutable.
+ * A set of disks as a tree of failure domains: datacenters, racks, machines and disks. Immutable.
  *
  * @param name unique among the domains of its kind
  * @param kind null for the root

@@ -44,7 +44,7 @@ public record FaultTolerance(
         int total = storageClass.scheme().totalShards();
         List<Integer> inDatacenters = new ArrayList<>();
         List<Integer> inRacks = new ArrayList<>();
-        List<Integer> inHosts = new ArrayList<>();
+        List<Integer> inMachines = new ArrayList<>();
         for (DiskTree datacenter : tree.children()) {
             int shards = datacenter.slots(limits);
             inDatacenters.add(shards);
@@ -55,12 +55,12 @@ public record FaultTolerance(
             for (DiskTree rack : datacenter.children()) {
                 inRacks.add(Math.min(rackShardsMax, rack.slots(limits)));
                 // A rack gets more than its even share while other racks are down.
-                rack.children().forEach(host -> inHosts.add(Math.min(shards, host.slots(limits))));
+                rack.children().forEach(machine -> inMachines.add(Math.min(shards, machine.slots(limits))));
             }
         }
         return new FaultTolerance(
                 losses,
-                toleratedFailures(inHosts, losses),
+                toleratedFailures(inMachines, losses),
                 toleratedFailures(inRacks, losses),
                 toleratedFailures(inDatacenters, losses),
                 Math.min(total, Collections.max(inRacks)),
@@ -73,7 +73,7 @@ public record FaultTolerance(
         return switch (kind) {
             case DATACENTER -> datacenters;
             case RACK -> racks;
-            case HOST -> machines;
+            case MACHINE -> machines;
             case DISK -> disks;
         };
     }

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  *
  * <p>Shards are distributed level by level, each time using {@link WeightedDraw} within the {@link
  * SpreadLimits}. Datacenters get shards by capacity. Within a datacenter, racks get shards as
- * evenly as possible, and the remainder goes by capacity. Hosts and then disks are drawn by
+ * evenly as possible, and the remainder goes by capacity. Machines and then disks are drawn by
  * capacity. Distributing level by level keeps the shares proportional to capacity under the limits.
  * Taking the best k + m of one flat ranking and skipping disks over a limit would not.
  *

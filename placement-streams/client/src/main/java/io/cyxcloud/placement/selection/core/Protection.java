@@ -69,7 +69,7 @@ public record Protection(
                             kind,
                             members.domains(kind).size(),
                             tolerance.of(kind),
-                            writesSurvive(members, kind, scheme.writeQuorum(), limits.host())));
+                            writesSurvive(members, kind, scheme.writeQuorum(), limits.machine())));
         }
         return new Protection(
                 scheme.family().label(),
@@ -105,7 +105,7 @@ public record Protection(
                         .formatted(
                                 scheme,
                                 counted(disks, FailureDomain.DISK),
-                                counted(of(FailureDomain.HOST).count(), FailureDomain.HOST),
+                                counted(of(FailureDomain.MACHINE).count(), FailureDomain.MACHINE),
                                 sizeText(usableBytes)));
         for (List<String> nodes : sharedFileSystems) {
             lines.add(
@@ -128,28 +128,28 @@ public record Protection(
 
     /** Returns the users' term for a failure domain. */
     public static String noun(FailureDomain kind) {
-        return kind == FailureDomain.HOST ? "machine" : kind.name().toLowerCase(Locale.ROOT);
+        return kind.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Writers exceed the limits of racks and datacenters if they must, but not that of hosts. */
+    /** Writers exceed the limits of racks and datacenters if they must, but not that of machines. */
     private static int writesSurvive(
-            DiskTree members, FailureDomain kind, int quorum, int perHostMax) {
-        SpreadLimits limits = SpreadLimits.NONE.with(FailureDomain.HOST, perHostMax);
+            DiskTree members, FailureDomain kind, int quorum, int perMachineMax) {
+        SpreadLimits limits = SpreadLimits.NONE.with(FailureDomain.MACHINE, perMachineMax);
         int spareSlots = members.slots(limits) - quorum;
         if (kind != FailureDomain.DISK) {
             return FaultTolerance.toleratedFailures(
                     members.domains(kind).stream().map(domain -> domain.slots(limits)).toList(),
                     spareSlots);
         }
-        // A host loses slots only after its surplus disks, so the smallest hosts are the worst
+        // A machine loses slots only after its surplus disks, so the smallest machines are the worst
         // case.
         List<Integer> slotsLost = new ArrayList<>();
-        members.domains(FailureDomain.HOST).stream()
-                .map(host -> host.disks().size())
+        members.domains(FailureDomain.MACHINE).stream()
+                .map(machine -> machine.disks().size())
                 .sorted()
                 .forEach(size -> {
                     for (int left = size; left > 0; left--) {
-                        slotsLost.add(left > perHostMax ? 0 : 1);
+                        slotsLost.add(left > perMachineMax ? 0 : 1);
                     }
                 });
         int count = 0;

@@ -11,7 +11,7 @@ import java.util.List;
  * Derives the {@link SpreadLimits} of a chunk. They follow from the chunk's scheme and the
  * cluster's members, so they tighten as the cluster grows.
  *
- * <p>A host holds no more shards than a write can do without. If the members are too few for that,
+ * <p>A machine holds no more shards than a write can do without. If the members are too few for that,
  * its limit is the lowest that lets the chunk be placed. Racks and datacenters follow the same rule
  * for the schemes that STANDARD uses instead of RS(10,4), if there are at least three of them.
  * Otherwise racks have no limit, and datacenters have the class's own.
@@ -33,7 +33,7 @@ public final class SpreadRules {
         SpreadLimits limits =
                 new SpreadLimits(
                         storageClass.perDatacenterMax(members.children().size()), total, total);
-        limits = tightened(limits, FailureDomain.HOST, members, scheme);
+        limits = tightened(limits, FailureDomain.MACHINE, members, scheme);
         if (storageClass.isStandard() && !scheme.equals(StorageClass.STANDARD.scheme())) {
             for (FailureDomain kind : List.of(FailureDomain.RACK, FailureDomain.DATACENTER)) {
                 if (members.domains(kind).size() >= DOMAINS_MIN) {

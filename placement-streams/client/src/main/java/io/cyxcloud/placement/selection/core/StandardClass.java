@@ -17,15 +17,15 @@ import java.util.function.Predicate;
 /**
  * Chooses STANDARD's scheme for the members of a cluster. All methods are pure.
  *
- * <p>It is RS(10,4) if that can be placed and, unless there is only one host, writes continue after
- * the loss of any host. Otherwise it is the Reed-Solomon scheme with the least overhead that keeps
+ * <p>It is RS(10,4) if that can be placed and, unless there is only one machine, writes continue after
+ * the loss of any machine. Otherwise it is the Reed-Solomon scheme with the least overhead that keeps
  * a write quorum after the loss of one of the widest failure domains of which there are at least
- * three. With two hosts, each must also hold enough shards to read everything.
+ * three. With two machines, each must also hold enough shards to read everything.
  */
 public final class StandardClass {
     public static final int DATA_SHARDS_MAX = 10;
 
-    /** Lets each of two hosts hold all that is needed to read the widest scheme. */
+    /** Lets each of two machines hold all that is needed to read the widest scheme. */
     public static final int PARITY_SHARDS_MAX = 10;
 
     /**
@@ -68,11 +68,11 @@ public final class StandardClass {
                 .toList();
     }
 
-    /** Returns how many shards of a new chunk the given disks can store within the hosts' limit. */
+    /** Returns how many shards of a new chunk the given disks can store within the machines' limit. */
     public static int storableShards(ClusterMap map, Predicate<DiskInfo> accepting) {
-        int perHostMax = SpreadRules.limits(map, of(map)).host();
+        int perMachineMax = SpreadRules.limits(map, of(map)).machine();
         return DiskTree.of(map.disks().stream().filter(accepting).toList())
-                .slots(SpreadLimits.NONE.with(FailureDomain.HOST, perHostMax));
+                .slots(SpreadLimits.NONE.with(FailureDomain.MACHINE, perMachineMax));
     }
 
     private static boolean awaitsSuccessor(ClusterMap map, DiskInfo disk) {
@@ -113,8 +113,8 @@ public final class StandardClass {
         RedundancyScheme scheme = StorageClass.STANDARD.scheme();
         SpreadLimits limits = SpreadRules.limits(members, StorageClass.STANDARD);
         return members.slots(limits) >= scheme.totalShards()
-                && (members.domains(FailureDomain.HOST).size() == 1
-                        || scheme.totalShards() - limits.host() >= scheme.writeQuorum());
+                && (members.domains(FailureDomain.MACHINE).size() == 1
+                        || scheme.totalShards() - limits.machine() >= scheme.writeQuorum());
     }
 
     /** Returns the schemes that survive what they must. RS(1,2) always does with three disks. */
@@ -124,13 +124,13 @@ public final class StandardClass {
                         .filter(kind -> members.domains(kind).size() >= SpreadRules.DOMAINS_MIN)
                         .findFirst()
                         .orElseThrow();
-        boolean twoHosts = members.domains(FailureDomain.HOST).size() == 2;
+        boolean twoMachines = members.domains(FailureDomain.MACHINE).size() == 2;
         List<Candidate> candidates = new ArrayList<>();
         for (int k = 1; k <= DATA_SHARDS_MAX; k++) {
             for (int m = 2; m <= PARITY_SHARDS_MAX; m++) {
                 SpreadLimits required =
                         SpreadLimits.NONE
-                                .with(FailureDomain.HOST, twoHosts ? m : k + m)
+                                .with(FailureDomain.MACHINE, twoMachines ? m : k + m)
                                 .with(widest, m - 1);
                 RedundancyScheme scheme = RedundancyScheme.reedSolomon(k, m);
                 // RS(10,4) has its own rules for datacenters and racks, and did not fit.

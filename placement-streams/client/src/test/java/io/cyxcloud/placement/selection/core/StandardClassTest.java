@@ -36,21 +36,21 @@ class StandardClassTest {
 
     private final Random random = new Random(Seeds.next());
 
-    private static DiskInfo disk(int host, int disk, DiskLocation location, long capacityBytes) {
+    private static DiskInfo disk(int machine, int disk, DiskLocation location, long capacityBytes) {
         return new DiskInfo(
-                new DiskId("m" + host + "-d" + disk),
+                new DiskId("m" + machine + "-d" + disk),
                 location,
                 new DiskEndpoint("h", 1),
                 capacityBytes,
                 DiskHealth.HEALTHY);
     }
 
-    private static List<DiskInfo> hosts(int... diskCounts) {
+    private static List<DiskInfo> machines(int... diskCounts) {
         List<DiskInfo> disks = new ArrayList<>();
-        for (int host = 0; host < diskCounts.length; host++) {
-            for (int disk = 0; disk < diskCounts[host]; disk++) {
+        for (int machine = 0; machine < diskCounts.length; machine++) {
+            for (int disk = 0; disk < diskCounts[machine]; disk++) {
                 disks.add(
-                        disk(host, disk, new DiskLocation("dc", "r", "m" + host, ""), DISK_BYTES));
+                        disk(machine, disk, new DiskLocation("dc", "r", "m" + machine, ""), DISK_BYTES));
             }
         }
         return disks;
@@ -72,25 +72,25 @@ class StandardClassTest {
 
     @Test
     void choosesTheDocumentedSchemes() {
-        assertThat(scheme(hosts(1))).isEqualTo("RS(1,0)");
-        assertThat(scheme(hosts(2))).isEqualTo("RS(1,1)");
-        assertThat(scheme(hosts(3))).isEqualTo("RS(1,2)");
-        assertThat(scheme(hosts(4))).isEqualTo("RS(2,2)");
-        assertThat(scheme(hosts(8))).isEqualTo("RS(6,2)");
-        assertThat(scheme(hosts(13))).isEqualTo("RS(10,2)");
-        assertThat(scheme(hosts(1, 1))).isEqualTo("RS(1,1)");
-        assertThat(scheme(hosts(4, 1))).isEqualTo("RS(1,2)");
-        assertThat(scheme(hosts(4, 4))).isEqualTo("RS(4,4)");
-        assertThat(scheme(hosts(2, 2, 2))).isEqualTo("RS(3,3)");
-        assertThat(scheme(hosts(4, 4, 4))).isEqualTo("RS(7,5)");
-        assertThat(scheme(hosts(4, 4, 3, 3))).isEqualTo("RS(8,4)");
-        assertThat(StandardClass.of(map(hosts(14)))).isEqualTo(StorageClass.STANDARD);
-        assertThat(StandardClass.of(map(hosts(3, 3, 3, 3, 2)))).isEqualTo(StorageClass.STANDARD);
+        assertThat(scheme(machines(1))).isEqualTo("RS(1,0)");
+        assertThat(scheme(machines(2))).isEqualTo("RS(1,1)");
+        assertThat(scheme(machines(3))).isEqualTo("RS(1,2)");
+        assertThat(scheme(machines(4))).isEqualTo("RS(2,2)");
+        assertThat(scheme(machines(8))).isEqualTo("RS(6,2)");
+        assertThat(scheme(machines(13))).isEqualTo("RS(10,2)");
+        assertThat(scheme(machines(1, 1))).isEqualTo("RS(1,1)");
+        assertThat(scheme(machines(4, 1))).isEqualTo("RS(1,2)");
+        assertThat(scheme(machines(4, 4))).isEqualTo("RS(4,4)");
+        assertThat(scheme(machines(2, 2, 2))).isEqualTo("RS(3,3)");
+        assertThat(scheme(machines(4, 4, 4))).isEqualTo("RS(7,5)");
+        assertThat(scheme(machines(4, 4, 3, 3))).isEqualTo("RS(8,4)");
+        assertThat(StandardClass.of(map(machines(14)))).isEqualTo(StorageClass.STANDARD);
+        assertThat(StandardClass.of(map(machines(3, 3, 3, 3, 2)))).isEqualTo(StorageClass.STANDARD);
     }
 
     @Test
     void aSmallDiskDoesNotShrinkTheCluster() {
-        List<DiskInfo> disks = hosts(3);
+        List<DiskInfo> disks = machines(3);
         disks.add(disk(0, 3, disks.getFirst().location(), DISK_BYTES / 10));
         assertThat(scheme(disks)).isEqualTo("RS(1,2)");
         assertThat(Protection.of(map(disks)).usableBytes()).isGreaterThan(DISK_BYTES);
@@ -98,7 +98,7 @@ class StandardClassTest {
 
     @Test
     void failedDisksCountAndDrainingOnesDoNot() {
-        List<DiskInfo> disks = hosts(4);
+        List<DiskInfo> disks = machines(4);
         disks.set(0, with(disks.getFirst(), DiskHealth.FAILED, null));
         assertThat(scheme(disks)).isEqualTo("RS(2,2)");
         disks.set(
@@ -112,7 +112,7 @@ class StandardClassTest {
 
     @Test
     void describesTheCluster() {
-        assertThat(Protection.of(map(hosts(2, 2, 2))).lines())
+        assertThat(Protection.of(map(machines(2, 2, 2))).lines())
                 .containsExactly("STANDARD is RS(3,3) on 6 disks of 3 machines: 3.0 TiB usable.");
         assertThat(Protection.of(ClusterMap.EMPTY).lines())
                 .containsExactly("There are no disks yet.");
@@ -135,14 +135,14 @@ class StandardClassTest {
 
     /** Every subset of the disks is a possible placement. None may be cheaper than the choice. */
     @Test
-    void noSchemeThatSurvivesAHostIsMoreEfficient() {
+    void noSchemeThatSurvivesAMachineIsMoreEfficient() {
         for (int round = 0; round < 15; round++) {
             int size = 1 + random.nextInt(3);
             int[] counts =
                     random.ints(3 + random.nextInt(2), size, size + 2)
                             .limit(size == 3 ? 3 : 4)
                             .toArray();
-            List<DiskInfo> disks = hosts(counts);
+            List<DiskInfo> disks = machines(counts);
             double best = 0;
             for (int subset = 1; subset < 1 << disks.size(); subset++) {
                 int fullest = 0;
@@ -172,16 +172,16 @@ class StandardClassTest {
             StorageClass standard = StandardClass.of(map);
             RedundancyScheme scheme = standard.scheme();
             Protection protection = Protection.of(map);
-            int hostCount = protection.of(FailureDomain.HOST).count();
-            if (hostCount >= 2) {
-                assertThat(protection.of(FailureDomain.HOST).dataSurvives())
+            int machineCount = protection.of(FailureDomain.MACHINE).count();
+            if (machineCount >= 2) {
+                assertThat(protection.of(FailureDomain.MACHINE).dataSurvives())
                         .as("%s", map)
                         .isPositive();
             }
             for (Protection.Domains domains : protection.domains()) {
                 FailureDomain kind = domains.kind();
                 if (domains.count() >= 3
-                        && (kind.compareTo(FailureDomain.HOST) >= 0
+                        && (kind.compareTo(FailureDomain.MACHINE) >= 0
                                 || !standard.equals(StorageClass.STANDARD))) {
                     assertThat(domains.dataSurvives()).as("%s of %s", kind, map).isPositive();
                     assertThat(domains.writesSurvive()).as("%s of %s", kind, map).isPositive();
@@ -225,15 +225,15 @@ class StandardClassTest {
         List<DiskInfo> disks = new ArrayList<>();
         int datacenters = random.nextBoolean() ? 1 : 1 + random.nextInt(4);
         int racks = random.nextBoolean() ? 1 : 1 + random.nextInt(3);
-        for (int host = 1 + random.nextInt(7); host > 0; host--) {
+        for (int machine = 1 + random.nextInt(7); machine > 0; machine--) {
             var location =
                     new DiskLocation(
                             "dc" + random.nextInt(datacenters),
                             "r" + random.nextInt(racks),
-                            "m" + host,
+                            "m" + machine,
                             "");
             for (int disk = 1 + random.nextInt(6); disk > 0; disk--) {
-                disks.add(disk(host, disk, location, DISK_BYTES * (1 + random.nextInt(8))));
+                disks.add(disk(machine, disk, location, DISK_BYTES * (1 + random.nextInt(8))));
             }
         }
         return disks;
@@ -245,14 +245,14 @@ class StandardClassTest {
         return (PlacementChoice.Chosen) Placement.over(map).choose(chunk, storageClass);
     }
 
-    /** Returns the shards that a writer can store: on any accepting disk, within the host limit. */
+    /** Returns the shards that a writer can store: on any accepting disk, within the machine limit. */
     private static long storable(PlacementChoice.Chosen chosen) {
         return Stream.concat(chosen.disks().stream(), chosen.alternates().stream())
                 .filter(node -> node.health().acceptsShards())
-                .collect(Collectors.groupingBy(FailureDomain.HOST::nameOf, Collectors.counting()))
+                .collect(Collectors.groupingBy(FailureDomain.MACHINE::nameOf, Collectors.counting()))
                 .values()
                 .stream()
-                .mapToLong(count -> Math.min(count, chosen.limits().host()))
+                .mapToLong(count -> Math.min(count, chosen.limits().machine()))
                 .sum();
     }
 }

@@ -330,8 +330,8 @@ public final class MembershipDecider {
                                         <= limits.massWindowMs())
                         .toList();
         // The disks of one machine do fall silent together.
-        long hostCount = silent.stream().map(FailureDomain.HOST::nameOf).distinct().count();
-        return hostCount >= limits.massDisksMin() && silent.size() * 3L > members;
+        long machineCount = silent.stream().map(FailureDomain.MACHINE::nameOf).distinct().count();
+        return machineCount >= limits.massDisksMin() && silent.size() * 3L > members;
     }
 
     private DiskLiveness liveness(long nowMs) {

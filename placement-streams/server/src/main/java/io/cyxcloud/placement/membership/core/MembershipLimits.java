@@ -13,7 +13,7 @@ import java.util.List;
  *     isolated; this plus the 1 s heartbeat interval must stay below {@code suspectedAfterMs}
  * @param pauseMs a longer gap between ticks means that the detector itself was paused
  * @param massWindowMs disks that fall silent within this window count as falling silent together
- * @param massDisksMin the minimum number of silent hosts that can be treated as a local problem
+ * @param massDisksMin the minimum number of silent machines that can be treated as a local problem
  * @param drainMsMin the minimum duration of a drain, see {@link #DRAIN_MS_MIN}
  * @param classes the storage classes that the remaining disks must support when a disk is drained
  */

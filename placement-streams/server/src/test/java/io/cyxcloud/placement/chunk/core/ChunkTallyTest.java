@@ -31,21 +31,21 @@ class ChunkTallyTest {
 
     @Test
     void theWorstPlacedChunkDecidesWhatMayFail() {
-        String hosts = "aabbcca";
+        String machines = "aabbcca";
         ChunkTally tally =
                 new ChunkTally(
-                        IntStream.range(0, hosts.length())
+                        IntStream.range(0, machines.length())
                                 .mapToObj(i ->
                                         new DiskInfo(
                                                 disk(i),
                                                 new DiskLocation(
-                                                        "dc", "r", hosts.substring(i, i + 1), ""),
+                                                        "dc", "r", machines.substring(i, i + 1), ""),
                                                 new DiskEndpoint("h", 1),
                                                 1,
                                                 DiskHealth.HEALTHY))
                                 .toList());
         assertThat(addWithLastShardOn(tally, 5)).containsExactly(0, 0, 1, 2);
-        assertThat(addWithLastShardOn(tally, 6)).as("crowded host").containsExactly(0, 0, 0, 2);
+        assertThat(addWithLastShardOn(tally, 6)).as("crowded machine").containsExactly(0, 0, 0, 2);
         assertThat(addWithLastShardOn(tally, 7)).as("unknown disk").containsExactly(0, 0, 0, 1);
         assertThat(addWithLastShardOn(tally, 5)).containsExactly(0, 0, 0, 1);
     }

@@ -34,7 +34,7 @@ public final class RequestPriority {
     /**
      * Delays the result of a background write, so that its sender waits as after {@link
      * #yieldAfterStep} while concurrent writes still share their syncs. A failure is not delayed.
-     * The wait ends a second after the write began, because writers stop waiting for a host that is
+     * The wait ends a second after the write began, because writers stop waiting for a machine that is
      * silent for two.
      */
     public <T> CompletableFuture<T> yieldAfterWrite(long startNanos, CompletableFuture<T> write) {

@@ -14,18 +14,18 @@ import org.jspecify.annotations.Nullable;
  * also waits for further shards, but not for disks that have failed, are stalled or silent, or are
  * unresponsive in the cluster map. Call it with the monitor of the {@link ChunkPush}.
  */
-final class HostQuorum {
-    private HostQuorum() {}
+final class MachineQuorum {
+    private MachineQuorum() {}
 
     /**
-     * Returns whether the stored shards do not survive the loss of any one host, but will with
+     * Returns whether the stored shards do not survive the loss of any one machine, but will with
      * those that are still expected.
      *
      * @param pushes by shard index; null for a shard without a disk
      */
     static boolean isPending(
             @Nullable ShardPush[] pushes, RedundancyScheme scheme, ChunkDirectory directory) {
-        if (!hasNamedHost(pushes)) {
+        if (!hasNamedMachine(pushes)) {
             return false;
         }
         List<DiskInfo> stored = new ArrayList<>(pushes.length);
@@ -44,10 +44,10 @@ final class HostQuorum {
             List<DiskInfo> stored, List<DiskInfo> expected, RedundancyScheme scheme) {
         List<DiskInfo> all = new ArrayList<>(stored);
         all.addAll(expected);
-        return !survivesHostLoss(stored, scheme) && survivesHostLoss(all, scheme);
+        return !survivesMachineLoss(stored, scheme) && survivesMachineLoss(all, scheme);
     }
 
-    private static boolean hasNamedHost(@Nullable ShardPush[] pushes) {
+    private static boolean hasNamedMachine(@Nullable ShardPush[] pushes) {
         for (ShardPush push : pushes) {
             if (push != null && !push.disk.location().machine().isEmpty()) {
                 return true;
@@ -65,10 +65,10 @@ final class HostQuorum {
                         .isEmpty();
     }
 
-    private static boolean survivesHostLoss(List<DiskInfo> disks, RedundancyScheme scheme) {
+    private static boolean survivesMachineLoss(List<DiskInfo> disks, RedundancyScheme scheme) {
         int fullest = 0;
         for (DiskInfo disk : disks) {
-            fullest = Math.max(fullest, FailureDomain.HOST.countWith(disk, disks));
+            fullest = Math.max(fullest, FailureDomain.MACHINE.countWith(disk, disks));
         }
         return scheme.lossesSurvivedByAny(disks.size()) >= fullest;
     }

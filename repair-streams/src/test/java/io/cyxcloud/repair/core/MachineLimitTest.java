@@ -30,12 +30,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests that repairs and moves keep an RS(2,2) chunk to one shard per host on four hosts. */
-class HostLimitTest {
+/** Tests that repairs and moves keep an RS(2,2) chunk to one shard per machine on four machines. */
+class MachineLimitTest {
     private static final ChunkId CHUNK = new ChunkId(new StreamId(new UUID(1, 2)), 0);
     private static final RedundancyScheme SCHEME = RedundancyScheme.reedSolomon(2, 2);
 
-    /** The letter of a disk's name is its host. */
+    /** The letter of a disk's name is its machine. */
     private static ClusterMap map(String failed) {
         return new ClusterMap(
                 1,
@@ -69,13 +69,13 @@ class HostLimitTest {
     }
 
     @Test
-    void aShardIsRebuiltOnlyOnAHostBelowItsLimit() {
+    void aShardIsRebuiltOnlyOnAMachineBelowItsLimit() {
         assertThat(targets("d1")).containsExactly(new ShardTarget(3, new DiskId("d2")));
         assertThat(targets("d1 d2")).isEmpty();
     }
 
     @Test
-    void aShardLeavesACrowdedHost() {
+    void aShardLeavesACrowdedMachine() {
         List<String> disks = List.of("a1", "a2", "b1", "d1");
         List<ShardLocation> shards =
                 IntStream.range(0, 4)

@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class HostQuorumTest {
+class MachineQuorumTest {
     private static final RedundancyScheme RS_3_3 = RedundancyScheme.reedSolomon(3, 3);
 
-    /** Returns one disk per letter, on the host of that name. */
-    private static List<DiskInfo> on(String hosts) {
-        return IntStream.range(0, hosts.length())
+    /** Returns one disk per letter, on the machine of that name. */
+    private static List<DiskInfo> on(String machines) {
+        return IntStream.range(0, machines.length())
                 .mapToObj(i ->
                         new DiskInfo(
                                 new DiskId("n" + i),
-                                new DiskLocation("dc", "r", hosts.substring(i, i + 1), ""),
+                                new DiskLocation("dc", "r", machines.substring(i, i + 1), ""),
                                 new DiskEndpoint("h", 1),
                                 1,
                                 DiskHealth.HEALTHY))
@@ -29,15 +29,15 @@ class HostQuorumTest {
     }
 
     @Test
-    void waitsUntilTheShardsSurviveAnyHost() {
-        assertThat(HostQuorum.isPending(on("aabb"), on("cc"), RS_3_3)).isTrue();
-        assertThat(HostQuorum.isPending(on("aabc"), on("c"), RS_3_3)).isTrue();
-        assertThat(HostQuorum.isPending(on("aabbc"), on("c"), RS_3_3)).isFalse();
+    void waitsUntilTheShardsSurviveAnyMachine() {
+        assertThat(MachineQuorum.isPending(on("aabb"), on("cc"), RS_3_3)).isTrue();
+        assertThat(MachineQuorum.isPending(on("aabc"), on("c"), RS_3_3)).isTrue();
+        assertThat(MachineQuorum.isPending(on("aabbc"), on("c"), RS_3_3)).isFalse();
     }
 
     @Test
     void doesNotWaitIfTheExpectedShardsCannotHelp() {
-        assertThat(HostQuorum.isPending(on("aabb"), on(""), RS_3_3)).isFalse();
-        assertThat(HostQuorum.isPending(on("aaaa"), on("aa"), RS_3_3)).isFalse();
+        assertThat(MachineQuorum.isPending(on("aabb"), on(""), RS_3_3)).isFalse();
+        assertThat(MachineQuorum.isPending(on("aaaa"), on("aa"), RS_3_3)).isFalse();
     }
 }
