@@ -6,7 +6,10 @@ public enum AlertKind {
     LOG_DIVERGED,
     /** A record that CyxCloud did not write was skipped. */
     QUARANTINED_RECORD,
-    /** A fold has stopped at a record that newer software wrote. */
+    /**
+     * A fold has stopped at a record that newer software wrote. A kind that only newer software
+     * knows is read as this one.
+     */
     UPGRADE_REQUIRED,
     /** A clock differs from log time by more than log time may advance in one step. */
     CLOCK_JUMP,
