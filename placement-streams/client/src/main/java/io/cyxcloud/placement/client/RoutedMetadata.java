@@ -13,7 +13,6 @@ import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
@@ -32,7 +31,6 @@ import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.api.query.ListQuery;
-import io.cyxcloud.placement.api.query.ListedObject;
 import io.cyxcloud.placement.api.query.MetadataQuery;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindAnnotations;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
@@ -60,9 +58,6 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListClaims;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
-import io.cyxcloud.placement.api.query.MetadataQuery.ListUploads;
-import io.cyxcloud.placement.api.query.MetadataQuery.ListVersions;
-import io.cyxcloud.placement.api.query.MetadataResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.AnnotationsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
@@ -85,8 +80,6 @@ import io.cyxcloud.placement.api.query.MetadataResponse.SettingResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredSizeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
-import io.cyxcloud.placement.api.query.MetadataResponse.UploadPageResponse;
-import io.cyxcloud.placement.api.query.MetadataResponse.VersionPageResponse;
 import io.cyxcloud.placement.api.query.ObjectPage;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
@@ -106,18 +99,13 @@ import io.cyxcloud.placement.client.routing.CommandExecutor;
 import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import io.cyxcloud.placement.client.routing.StaleReads;
-import io.cyxcloud.placement.listing.core.Listing;
-import io.cyxcloud.placement.listing.core.ListingPages;
-import io.cyxcloud.placement.listing.core.PageMerger;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -133,6 +121,7 @@ public final class RoutedMetadata implements Metadata {
     private final BucketNames names =
             new BucketNames(
                     () -> bucketPages(new FindBuckets("", "", null, FindBuckets.COUNT_MAX)));
+    private final MergedReads merged;
     private final FenceAwareWrites writes;
     private final BucketDeletion deletion;
     private final BucketRulesBroadcast rulesBroadcast;
@@ -155,6 +144,7 @@ public final class RoutedMetadata implements Metadata {
         this.client = new RetryingQueryClient(route);
         this.commands = new CommandExecutor(log, client);
         this.buckets = new BucketDirectory(client);
+        this.merged = new MergedReads(client, commands);
         this.writes = new FenceAwareWrites(client, commands, buckets, Clock.systemUTC());
         this.deletion = new BucketDeletion(client, commands, Clock.systemUTC());
         this.rulesBroadcast = new BucketRulesBroadcast(client, commands, Clock.systemUTC());
@@ -173,6 +163,7 @@ public final class RoutedMetadata implements Metadata {
         this.client = source.client;
         this.commands = commands;
         this.buckets = buckets;
+        this.merged = new MergedReads(client, commands);
         this.writes = new FenceAwareWrites(client, commands, buckets, Clock.systemUTC());
         this.deletion = source.deletion;
         this.rulesBroadcast = source.rulesBroadcast;
@@ -348,7 +339,7 @@ public final class RoutedMetadata implements Metadata {
             List<BucketId> batch =
                     buckets.subList(at, Math.min(buckets.size(), at + FindStoredSize.BUCKETS_MAX));
             sum =
-                    queryAllPartitions(
+                    merged.queryAllPartitions(
                                     partition -> new FindStoredSize(partition, batch),
                                     StoredSizeResponse.class,
                                     until)
@@ -362,7 +353,7 @@ public final class RoutedMetadata implements Metadata {
     @Override
     public RetainedHistory history() {
         List<HistoryResponse> retained =
-                queryAllPartitions(FindHistory::new, HistoryResponse.class, Deadline.in(deadline));
+                merged.queryAllPartitions(FindHistory::new, HistoryResponse.class, Deadline.in(deadline));
         return new RetainedHistory(
                 retained.stream().mapToLong(HistoryResponse::fromMs).max().orElse(0),
                 retained.stream().mapToLong(HistoryResponse::historyWindowMs).min().orElse(0),
@@ -405,7 +396,7 @@ public final class RoutedMetadata implements Metadata {
     public ObjectPage list(ListQuery query) {
         Deadline until = Deadline.in(deadline);
         return inBucket(
-                query.bucket(), until, id -> listOnce(ListObjects::new, with(query, id), until));
+                query.bucket(), until, id -> merged.listOnce(ListObjects::new, with(query, id), until));
     }
 
     @Override
@@ -415,7 +406,7 @@ public final class RoutedMetadata implements Metadata {
                 query.bucket(),
                 until,
                 id ->
-                        listOnce(
+                        merged.listOnce(
                                 (p, page) -> new ListObjectsAsOf(p, page, timeMs),
                                 with(query, id),
                                 until));
@@ -424,13 +415,13 @@ public final class RoutedMetadata implements Metadata {
     @Override
     public VersionPage versions(VersionsQuery query) {
         Deadline until = Deadline.in(deadline);
-        return inBucket(query.bucket(), until, id -> versionsOnce(with(query, id), until));
+        return inBucket(query.bucket(), until, id -> merged.versionsOnce(with(query, id), until));
     }
 
     @Override
     public UploadPage uploads(UploadsQuery query) {
         Deadline until = Deadline.in(deadline);
-        return inBucket(query.bucket(), until, id -> uploadsOnce(with(query, id), until));
+        return inBucket(query.bucket(), until, id -> merged.uploadsOnce(with(query, id), until));
     }
 
     @Override
@@ -512,7 +503,7 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public ObjectPage claims(ListQuery query) {
-        return listOnce(ListClaims::new, query, Deadline.in(deadline)).value();
+        return merged.listOnce(ListClaims::new, query, Deadline.in(deadline)).value();
     }
 
     @Override
@@ -615,108 +606,8 @@ public final class RoutedMetadata implements Metadata {
 
     private boolean hasVersions(BucketId bucket, Deadline until) {
         VersionPage page =
-                versionsOnce(new VersionsQuery(bucket, "", "", "", null, 1), until).value();
+                merged.versionsOnce(new VersionsQuery(bucket, "", "", "", null, 1), until).value();
         return !page.entries().isEmpty();
-    }
-
-    private FencedRead<ObjectPage> listOnce(
-            BiFunction<Integer, ListQuery, MetadataQuery> queryFactory,
-            ListQuery query,
-            Deadline until) {
-        int keysPerPartition =
-                PageMerger.initialFetchSize(query.keysMax(), commands.objectPartitions());
-        ListQuery first = query.page(query.startAfter(), keysPerPartition);
-        List<ObjectPageResponse> responses =
-                new ArrayList<>(
-                        queryAllPartitions(
-                                p -> queryFactory.apply(p, first),
-                                ObjectPageResponse.class,
-                                until));
-        PageMerger<ListedObject> merge =
-                new PageMerger<>(
-                        responses.stream().map(a -> ListingPages.listing(a.page())).toList(),
-                        query.keysMax());
-        for (List<Integer> incomplete = merge.listsToContinue();
-                !incomplete.isEmpty();
-                incomplete = merge.listsToContinue()) {
-            List<Supplier<ObjectPageResponse>> calls = new ArrayList<>();
-            for (int p : incomplete) {
-                MetadataQuery next =
-                        queryFactory.apply(
-                                p, query.page(merge.continuationKey(p), query.keysMax()));
-                calls.add(() -> client.query(next, ObjectPageResponse.class, until));
-            }
-            List<ObjectPageResponse> further = client.inParallel(calls, until);
-            further.stream().filter(one -> one.fencedBy() != null).forEach(responses::add);
-            for (int i = 0; i < further.size(); i++) {
-                merge.add(incomplete.get(i), ListingPages.listing(further.get(i).page()));
-            }
-        }
-        return new FencedRead<>(
-                ListingPages.page(merge.page()), anyFence(responses, ObjectPageResponse::fencedBy));
-    }
-
-    /** Skips the empty pages that a clone's partitions can return. */
-    private FencedRead<VersionPage> versionsOnce(VersionsQuery query, Deadline until) {
-        FencedRead<VersionPage> read = mergeVersions(query, until);
-        while (read.value().truncated()
-                && read.value().entries().isEmpty()
-                && read.value().commonPrefixes().isEmpty()) {
-            read =
-                    mergeVersions(
-                            new VersionsQuery(
-                                    query.bucket(),
-                                    query.prefix(),
-                                    query.delimiter(),
-                                    read.value().nextKeyMarker(),
-                                    null,
-                                    query.entriesMax()),
-                            until);
-        }
-        // A client's marker within a common prefix would skip all of it, so the page ends at its
-        // last item.
-        var items =
-                new Listing<>(
-                        ListingPages.versionListing(read.value()).items(),
-                        read.value().truncated());
-        return new FencedRead<>(ListingPages.versionPage(items), read.fencedBy());
-    }
-
-    private FencedRead<VersionPage> mergeVersions(VersionsQuery query, Deadline until) {
-        List<VersionPageResponse> responses =
-                queryAllPartitions(
-                        p -> new ListVersions(p, query), VersionPageResponse.class, until);
-        VersionPage page =
-                ListingPages.versionPage(
-                        Listing.mergePartiallyScanned(
-                                responses.stream()
-                                        .map(a -> ListingPages.versionListing(a.page()))
-                                        .toList(),
-                                query.entriesMax()));
-        return new FencedRead<>(page, anyFence(responses, VersionPageResponse::fencedBy));
-    }
-
-    private FencedRead<UploadPage> uploadsOnce(UploadsQuery query, Deadline until) {
-        List<UploadPageResponse> responses =
-                queryAllPartitions(p -> new ListUploads(p, query), UploadPageResponse.class, until);
-        UploadPage page =
-                ListingPages.uploadPage(
-                        Listing.merge(
-                                responses.stream()
-                                        .map(a -> ListingPages.uploadListing(a.page()))
-                                        .toList(),
-                                query.uploadsMax()));
-        return new FencedRead<>(page, anyFence(responses, UploadPageResponse::fencedBy));
-    }
-
-    private <A extends MetadataResponse> List<A> queryAllPartitions(
-            IntFunction<MetadataQuery> query, Class<A> responseType, Deadline until) {
-        List<Supplier<A>> calls = new ArrayList<>();
-        for (int i = 0; i < commands.objectPartitions(); i++) {
-            MetadataQuery one = query.apply(i);
-            calls.add(() -> client.query(one, responseType, until));
-        }
-        return client.inParallel(calls, until);
     }
 
     /**
@@ -739,17 +630,6 @@ public final class RoutedMetadata implements Metadata {
             }
             id = current.bucket();
         }
-    }
-
-    private static <A> @Nullable DeletionId anyFence(
-            List<A> responses, Function<A, @Nullable DeletionId> fencedBy) {
-        for (A response : responses) {
-            DeletionId fence = fencedBy.apply(response);
-            if (fence != null) {
-                return fence;
-            }
-        }
-        return null;
     }
 
     private static ListQuery with(ListQuery query, BucketId bucket) {
@@ -776,6 +656,4 @@ public final class RoutedMetadata implements Metadata {
                 query.uploadIdMarker(),
                 query.uploadsMax());
     }
-
-    private record FencedRead<T>(T value, @Nullable DeletionId fencedBy) {}
 }
