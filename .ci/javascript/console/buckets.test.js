@@ -89,15 +89,16 @@ test('root creates, configures and deletes a bucket', () =>
     await assert.rejects(s3.headBucket({Bucket}), {name: 'NotFound'});
   }));
 
-test('a user manages its own bucket, and only reads a shared one', async () => {
+test('a user creates and manages one bucket, and only reads a shared one', async () => {
   const shared = await createBucket('shared');
   const hidden = await createBucket('hidden');
   await s3.putObject({Bucket: shared, Key: 'a', Body: Buffer.alloc(2048)});
+  const Bucket = unique('own');
   const user = await createUser('reader', [
+    {Effect: 'Allow', Action: 's3:*', Resource: [`arn:aws:s3:::${Bucket}`, `arn:aws:s3:::${Bucket}/*`]},
     {Effect: 'Allow', Action: 's3:ListBucket', Resource: `arn:aws:s3:::${shared}`},
   ]);
   await as(user, async tab => {
-    const Bucket = unique('own');
     await configure(tab, Bucket);
     assert.equal(await tab.has('Set quota'), false);
     await tab.open('buckets');

@@ -23,6 +23,7 @@ test('root creates a user, and changes its policies', async () => {
     const client = s3As(await copyKey(tab));
     await eventually(() => client.headObject({Bucket, Key: 'k'}));
     await assert.rejects(client.deleteObject({Bucket, Key: 'k'}), {name: 'AccessDenied'});
+    await assert.rejects(client.createBucket({Bucket: unique('other')}), {name: 'AccessDenied'});
     await tab.fill('Bucket', Bucket);
     await tab.click('Check access');
     await tab.see('Allowed. A policy of the user');

@@ -6,7 +6,7 @@ import java.util.List;
  * The stored state of a user, group, role or managed policy, excluding access keys. A user has a
  * row only while it has policies, groups or labels.
  *
- * @param id random id that is never reused; for a user or a role, the owner id of its buckets
+ * @param id random id that is never reused; for a user, its {@link UserRow#ownerId}
  * @param document JSON of a managed policy, or of a role's trust policy; otherwise empty
  * @param version number of times that the document has been set
  * @param changedMs time at which the document was set, Unix ms

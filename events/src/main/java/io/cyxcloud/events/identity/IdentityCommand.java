@@ -44,11 +44,17 @@ public sealed interface IdentityCommand {
     /**
      * Creates a user under an unused name.
      *
-     * @param ownerId owner id of the user's buckets: 64 random hex digits, never reused, so that a
-     *     later user with the same name does not inherit the buckets
+     * @param ownerId the user's id, and the owner id of a tenant's account: 64 random hex digits,
+     *     never reused, so that a later user with the same name inherits nothing
+     * @param tenant whether the user owns a separate account; otherwise it is a member of root's
      */
     record CreateUser(
-            CommandId commandId, String name, String displayName, String ownerId, long atMs)
+            CommandId commandId,
+            String name,
+            String displayName,
+            String ownerId,
+            boolean tenant,
+            long atMs)
             implements ForUser {
         @Override
         public String subject() {
@@ -57,7 +63,7 @@ public sealed interface IdentityCommand {
     }
 
     /**
-     * Deletes a user that has no access keys, policies or groups. The user's buckets remain
+     * Deletes a user that has no access keys, policies or groups. A tenant's buckets remain
      * accessible to the root key.
      */
     record DeleteUser(CommandId commandId, String name, long atMs) implements ForUser {
@@ -67,7 +73,7 @@ public sealed interface IdentityCommand {
         }
     }
 
-    /** Sets the quota for all of a user's buckets combined. */
+    /** Sets the quota for all of a tenant's buckets combined. */
     record SetUserQuota(CommandId commandId, String name, Quota quota, long atMs)
             implements ForUser {
         @Override

@@ -16,7 +16,12 @@ public sealed interface IdentityEvent {
     sealed interface ForEntity extends IdentityEvent {}
 
     record UserCreated(
-            CommandId commandId, String name, String displayName, String ownerId, long atMs)
+            CommandId commandId,
+            String name,
+            String displayName,
+            String ownerId,
+            boolean tenant,
+            long atMs)
             implements ForUser {}
 
     record UserDeleted(CommandId commandId, String name, String ownerId, long atMs)

@@ -7,7 +7,7 @@ import io.cyxcloud.events.value.BucketId;
  *
  * @param id see {@link JobKind#id}; a slash and a suffix may follow
  * @param bucket the job is removed with this bucket; the system bucket for a job of the cluster
- * @param principal the ARN of the caller that started it
+ * @param principal the ARN and the id of the caller that started it
  * @param caller the name of that caller
  * @param startedMs Unix ms
  * @param parameters JSON whose form depends on the kind

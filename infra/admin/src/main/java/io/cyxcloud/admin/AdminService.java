@@ -74,6 +74,7 @@ public final class AdminService {
                         NotificationApi.routes(cluster),
                         JobRoutes.of(cluster))
                 .flatMap(List::stream)
+                .<Route<?, ?>>map(route -> BucketRoutes.limitedToAccount(cluster, route))
                 .toList();
     }
 

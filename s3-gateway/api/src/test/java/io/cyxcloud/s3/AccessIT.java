@@ -414,8 +414,7 @@ class AccessIT {
         denied(() -> alice.getObject(b -> b.bucket(BUCKET).key("public/k")));
         denied(() -> alice.listObjectsV2(b -> b.bucket(BUCKET)));
         denied(() -> alice.deleteBucket(b -> b.bucket(BUCKET)));
-        assertThat(root.getObjectAsBytes(b -> b.bucket(BUCKET).key("public/k")).asUtf8String())
-                .isEqualTo("hers");
+        denied(() -> root.getObject(b -> b.bucket(BUCKET).key("public/k")));
         alice.getBucketPolicy(b -> b.bucket(BUCKET));
         alice.deleteBucketPolicy(b -> b.bucket(BUCKET));
         assertThat(alice.listObjectsV2(b -> b.bucket(BUCKET)).contents()).hasSize(2);

@@ -269,7 +269,7 @@ class ConditionKeysIT {
         String document = document("", deny("s3:CreateBucket", condition));
         var parsed = IdentityPolicies.NONE.withSessionPolicy(document).sessionPolicy();
         gateway.setPolicies(
-                "bob", new IdentityPolicies(Objects.requireNonNull(parsed), null, false));
+                "bob", new IdentityPolicies(Objects.requireNonNull(parsed), null));
     }
 
     private void put(Consumer<PutObjectRequest.Builder> members) {

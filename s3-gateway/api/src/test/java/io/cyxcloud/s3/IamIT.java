@@ -33,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -64,6 +66,8 @@ import software.amazon.awssdk.services.iam.model.StatusType;
 import software.amazon.awssdk.services.iam.model.Tag;
 import software.amazon.awssdk.services.iam.model.User;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.Bucket;
+import software.amazon.awssdk.services.s3.model.CreateBucketRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.model.AssumeRoleResponse;
@@ -163,6 +167,14 @@ class IamIT {
         return root.createAccessKey(b -> b.userName(name)).accessKey();
     }
 
+    /** Creates a user who may do everything with the account's buckets. */
+    private AccessKey writer(String name) {
+        AccessKey key = user(name);
+        String all = READS.replace("s3:Get*", "s3:*");
+        root.putUserPolicy(b -> b.userName(name).policyName("all").policyDocument(all));
+        return key;
+    }
+
     private static void rejected(String code, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
@@ -177,7 +189,7 @@ class IamIT {
     void createsAndDeletesUsersAndKeys() {
         User alice = root.createUser(b -> b.userName("alice")).user();
         assertThat(alice.arn())
-                .isEqualTo("arn:aws:iam::" + AccountId.of(alice.userId()) + ":user/alice");
+                .isEqualTo("arn:aws:iam::" + AccountId.of(ROOT.ownerId()) + ":user/alice");
         assertThat(root.getUser(b -> b.userName("alice")).user()).isEqualTo(alice);
         assertThat(root.getUser().user().arn()).matches("arn:aws:iam::[0-9]{12}:root");
         assertThatThrownBy(() -> root.createUser(b -> b.userName("alice")))
@@ -185,8 +197,8 @@ class IamIT {
 
         AccessKey key = root.createAccessKey(b -> b.userName("alice")).accessKey();
         try (S3Client s3 = s3(key)) {
-            s3.createBucket(b -> b.bucket("of-alice"));
-            assertThat(s3.listBuckets().owner().id()).isEqualTo(alice.userId());
+            LoopbackGateway.denied(() -> s3.createBucket(b -> b.bucket("of-alice")));
+            assertThat(s3.listBuckets().owner().id()).isEqualTo(ROOT.ownerId());
             root.updateAccessKey(b ->
                     b.userName("alice").accessKeyId(key.accessKeyId()).status(StatusType.INACTIVE));
             assertThatThrownBy(s3::listBuckets).isInstanceOf(S3Exception.class);
@@ -306,7 +318,7 @@ class IamIT {
     void theAccountIdAndArnOfAUserWorkInBuckets() {
         String arn = root.createUser(b -> b.userName("ben").path("/staff/")).user().arn();
         AccessKey key = root.createAccessKey(b -> b.userName("ben")).accessKey();
-        try (S3Client ann = s3(user("ann"));
+        try (S3Client ann = s3(writer("ann"));
                 S3Client ben = s3(key)) {
             ann.createBucket(b -> b.bucket("of-ann"));
             String policy =
@@ -361,7 +373,7 @@ class IamIT {
 
     @Test
     void userAndGroupPoliciesGrantBucketAccess() {
-        AccessKey alice = user("alice");
+        AccessKey alice = writer("alice");
         AccessKey bob = user("bob");
         try (S3Client hers = s3(alice);
                 S3Client his = s3(bob)) {
@@ -541,7 +553,7 @@ class IamIT {
 
     @Test
     void sessionHasPermissionsAndStatusOfItsKey() {
-        AccessKey key = user("alice");
+        AccessKey key = writer("alice");
         try (StsClient sts = sts(longTermCredentials(key))) {
             String arn = root.getUser(b -> b.userName("alice")).user().arn();
             assertThat(sts.getCallerIdentity().arn()).isEqualTo(arn);
@@ -569,7 +581,7 @@ class IamIT {
 
     @Test
     void aPolicyRevokesTheSessionsIssuedBeforeADate() {
-        AccessKey key = user("alice");
+        AccessKey key = writer("alice");
         try (StsClient sts = sts(longTermCredentials(key));
                 S3Client s3 = s3(sts.getSessionToken().credentials())) {
             s3.createBucket(b -> b.bucket("revoked"));
@@ -588,7 +600,7 @@ class IamIT {
 
     @Test
     void trustedUserAssumesRoleWithItsPolicies() {
-        AccessKey alice = user("alice");
+        AccessKey alice = writer("alice");
         AccessKey bob = user("bob");
         String bobs = root.getUser(b -> b.userName("bob")).user().arn();
         String trust =
@@ -639,6 +651,112 @@ class IamIT {
     }
 
     @Test
+    void aMemberCreatesOnlyTheBucketsThatItsPolicyAllows() {
+        AccessKey key = user("ann");
+        root.attachUserPolicy(
+                b -> b.userName("ann").policyArn("arn:aws:iam::aws:policy/read-write:photos"));
+        try (S3Client ann = s3(key);
+                S3Client ben = s3(user("ben"));
+                S3Client writer = s3(writer("cat"));
+                StsClient sts = sts(longTermCredentials(key))) {
+            LoopbackGateway.denied(() -> ann.createBucket(b -> b.bucket("other")));
+            for (Consumer<CreateBucketRequest.Builder> setting :
+                    List.<Consumer<CreateBucketRequest.Builder>>of(
+                            b -> b.acl("public-read"),
+                            b -> b.objectLockEnabledForBucket(true),
+                            b -> b.objectOwnership("ObjectWriter"))) {
+                LoopbackGateway.denied(
+                        () -> ann.createBucket(setting.andThen(b -> b.bucket("photos"))));
+            }
+            ann.createBucket(b -> b.bucket("photos"));
+            writer.createBucket(b -> b.bucket("other"));
+            LoopbackGateway.denied(() -> ann.putBucketPolicy(b -> b.bucket("photos").policy("{}")));
+            LoopbackGateway.denied(() -> ann.deleteBucket(b -> b.bucket("photos")));
+            assertThat(writer.getBucketAcl(b -> b.bucket("photos")).owner().id())
+                    .isEqualTo(ROOT.ownerId());
+            assertThat(ann.listBuckets().buckets())
+                    .extracting(Bucket::name)
+                    .containsExactly("photos");
+            assertThat(ben.listBuckets().buckets()).isEmpty();
+
+            String id = root.getUser(b -> b.userName("ann")).user().userId();
+            assertThat(sts.getCallerIdentity().userId()).isEqualTo(id);
+            assertThat(sts.getCallerIdentity().account()).isEqualTo(AccountId.of(ROOT.ownerId()));
+            String upload = ann.createMultipartUpload(b -> b.bucket("photos").key("k")).uploadId();
+            var parts = ann.listParts(b -> b.bucket("photos").key("k").uploadId(upload));
+            assertThat(parts.initiator().id()).isEqualTo(id);
+            assertThat(parts.owner().id()).isEqualTo(ROOT.ownerId());
+        }
+    }
+
+    @Test
+    void aNewUserDoesNotInheritTheGrantsToItsName() {
+        String policy =
+                """
+                {"Statement": {"Effect": "Allow", "Principal": {"AWS": "%s"},
+                 "Action": "s3:GetObject", "Resource": "arn:aws:s3:::of-alice/*"}}
+                """
+                        .formatted(AccountId.iamArn(ROOT.ownerId(), "user/bob"));
+        try (S3Client hers = s3(writer("alice"))) {
+            hers.createBucket(b -> b.bucket("of-alice"));
+            hers.putObject(b -> b.bucket("of-alice").key("k"), RequestBody.fromString("hers"));
+            Runnable share = () -> hers.putBucketPolicy(b -> b.bucket("of-alice").policy(policy));
+            LoopbackGateway.rejected(400, "MalformedPolicy", share::run);
+            AccessKey first = user("bob");
+            share.run();
+            try (S3Client his = s3(first)) {
+                allowed(his);
+                assertThat(his.listBuckets().buckets()).hasSize(1);
+            }
+            root.deleteAccessKey(b -> b.userName("bob").accessKeyId(first.accessKeyId()));
+            root.deleteUser(b -> b.userName("bob"));
+            try (S3Client his = s3(user("bob"))) {
+                denied(his);
+                assertThat(his.listBuckets().buckets()).isEmpty();
+                share.run();
+                allowed(his);
+            }
+        }
+    }
+
+    @Test
+    void trustInTheAccountNeedsAnAllowAndTrustInANameNeedsItsHolder() {
+        AccessKey bob = user("bob");
+        String trust =
+                "{\"Statement\":{\"Effect\":\"Allow\",\"Principal\":{\"AWS\":\"%s\"},\"Action\":\"sts:AssumeRole\"}}";
+        Function<String, Role> trusting =
+                who -> {
+                    String document = trust.formatted(AccountId.iamArn(ROOT.ownerId(), who));
+                    String name = who.replace('/', '-');
+                    return root.createRole(b -> b.roleName(name).assumeRolePolicyDocument(document))
+                            .role();
+                };
+        rejected("MalformedPolicyDocument", () -> trusting.apply("user/nobody"));
+        Role ofAccount = trusting.apply("root");
+        Role ofBob = trusting.apply("user/bob");
+        assertThat(mayAssume(bob, ofAccount)).isFalse();
+        assertThat(mayAssume(bob, ofBob)).isTrue();
+
+        root.deleteAccessKey(b -> b.userName("bob").accessKeyId(bob.accessKeyId()));
+        root.deleteUser(b -> b.userName("bob"));
+        AccessKey again = user("bob");
+        String assume = READS.replace("s3:Get*", "sts:AssumeRole");
+        root.putUserPolicy(b -> b.userName("bob").policyName("p").policyDocument(assume));
+        assertThat(mayAssume(again, ofAccount)).isTrue();
+        assertThat(mayAssume(again, ofBob)).isFalse();
+    }
+
+    private boolean mayAssume(AccessKey key, Role role) {
+        try (StsClient sts = sts(longTermCredentials(key))) {
+            sts.assumeRole(b -> b.roleArn(role.arn()).roleSessionName("s1"));
+            return true;
+        } catch (StsException e) {
+            assertThat(e.awsErrorDetails().errorCode()).isEqualTo("AccessDenied");
+            return false;
+        }
+    }
+
+    @Test
     void rejectsUnsupportedRequests() throws Exception {
         rejected("InvalidAction", () -> root.listSAMLProviders());
         rejected("InvalidInput", () -> root.createUser(b -> b.userName("a").path("/x")));
@@ -682,7 +800,7 @@ class IamIT {
                                 .region(Region.US_EAST_1)
                                 .credentialsProvider(AnonymousCredentialsProvider.create())
                                 .build();
-                S3Client hers = s3(user("alice"))) {
+                S3Client hers = s3(writer("alice"))) {
             hers.createBucket(b -> b.bucket("of-alice"));
             hers.putObject(b -> b.bucket("of-alice").key("k"), RequestBody.fromString("hers"));
             AssumeRoleWithWebIdentityResponse assumed =

@@ -142,12 +142,15 @@ class ListBucketsIT {
     @Test
     void identityPoliciesListWhatNoPolicyDenies() {
         List.of("data", "data-2", "other", "team-a", "team-b", "team-secret").forEach(this::bucket);
-        bucket("team-closed", DENY + TO_BEN + ",'Action':'s3:*','Resource':['ARN','ARN/*']");
+        String toId = "'Principal':{'CanonicalUser':'" + BEN + "'}";
+        bucket("team-closed", DENY + toId + ",'Action':'s3:*','Resource':['ARN','ARN/*']");
         bensPolicy(
                 ALLOW + "'Action':['s3:ListAllMyBuckets','s3:GetBucketLocation'],'Resource':'*'",
                 ALLOW + "'Action':'s3:GetObject','Resource':'arn:aws:s3:::data/2026/*'",
                 ALLOW + "'Action':'s3:*','Resource':['arn:aws:s3:::team-*','arn:aws:s3:::team-a']",
                 DENY + "'Action':'*','Resource':'arn:aws:s3:::team-secret*'");
+        assertThat(listed(ben)).as("in another account").containsExactly("data", "team-a");
+        gateway.setAccount("ben", "a".repeat(64));
         assertThat(listed(ben)).containsExactly("data", "team-a", "team-b");
         assertThat(ben.listBuckets(b -> b.prefix("team-b")).buckets())
                 .extracting(Bucket::name)

@@ -85,12 +85,17 @@ final class LoopbackGateway implements AutoCloseable {
     }
 
     /**
-     * Adds a user whose access key is its name. Returns a client that is closed with the gateway.
+     * Adds a tenant whose access key is its name. Returns a client that is closed with the gateway.
      */
     S3Client addUser(String name, String ownerId) {
         Credential user = Credential.user(name, "secret", ownerId, name, name);
         credentials.put(user);
         return client(user);
+    }
+
+    /** Makes a user a member of an account. */
+    void setAccount(String user, String account) {
+        credentials.put(credentials.find(user).orElseThrow().inAccount(account));
     }
 
     /** Replaces the identity policies of a user. */

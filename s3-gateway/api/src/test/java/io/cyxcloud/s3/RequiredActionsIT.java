@@ -116,6 +116,7 @@ class RequiredActionsIT {
 
     @Test
     void identityAndSessionPoliciesFollowTheSameRule() {
+        gateway.setAccount("bob", "a".repeat(64));
         identity("bob", allow("*"));
         denied(() -> readAsOf(bob));
         IdentityPolicies both = identity("bob", allow("s3:*", "cyx:*"));
@@ -326,7 +327,7 @@ class RequiredActionsIT {
         var parsed =
                 IdentityPolicies.NONE.withSessionPolicy(document("", statement)).sessionPolicy();
         IdentityPolicies policies =
-                new IdentityPolicies(Objects.requireNonNull(parsed), null, false);
+                new IdentityPolicies(Objects.requireNonNull(parsed), null);
         gateway.setPolicies(user, policies);
         return policies;
     }

@@ -38,7 +38,7 @@ public record Caller(
     }
 
     /**
-     * Returns the caller for a command that has an operator's certificate. It may do everything.
+     * Returns the caller for a command that has an operator's certificate. It acts as root.
      */
     public static Caller operator() {
         return new Caller(
@@ -75,6 +75,11 @@ public record Caller(
         return credential.name();
     }
 
+    /** Returns the owner of the caller's jobs. A later user can have its ARN, but not its id. */
+    public String principal() {
+        return credential.arn() + " " + credential.ownerId();
+    }
+
     /**
      * Returns the requester to record in the log. A stated one is followed by the caller's name.
      */
@@ -94,6 +99,17 @@ public record Caller(
     /** Returns whether the caller's policies allow an action, such as {@code admin:GetStatus}. */
     public boolean isAllowed(String action, String resource) {
         return verdict(action, resource) == Verdict.ALLOWED;
+    }
+
+    /** Like {@link #isAllowed(String, String)}, for a bucket or object of a given account. */
+    public boolean isAllowed(String action, String resource, String account) {
+        return isAllowed(action, resource)
+                && (credential.root()
+                        || account.equals(credential.account())
+                        || credential
+                                .policies()
+                                .reachesOtherAccount(
+                                        action.toLowerCase(Locale.ROOT), resource, values()));
     }
 
     /** Returns whether the caller's policies explicitly deny an action. */
@@ -120,10 +136,10 @@ public record Caller(
                 ? Verdict.ALLOWED
                 : credential
                         .policies()
-                        .evaluate(
-                                action.toLowerCase(Locale.ROOT),
-                                resource,
-                                new GlobalConditionValues(
-                                        head, credential.requester(), peer, nowMs));
+                        .evaluate(action.toLowerCase(Locale.ROOT), resource, values());
+    }
+
+    private GlobalConditionValues values() {
+        return new GlobalConditionValues(head, credential.requester(), peer, nowMs);
     }
 }

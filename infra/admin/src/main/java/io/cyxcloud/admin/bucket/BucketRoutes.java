@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
+import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketSetting;
@@ -42,6 +43,40 @@ public final class BucketRoutes {
                         BucketApi.LAYOUT,
                         request -> objectArn(request.bucket(), request.key()),
                         (_, request) -> layout(cluster.metadata(), request)));
+    }
+
+    /**
+     * Returns a route that also checks the account of the bucket on which it is authorized, because
+     * an Allow with a wildcard does not reach other accounts.
+     */
+    public static <Q extends Record, R> Route<Q, R> limitedToAccount(
+            AdminCluster cluster, Route<Q, R> route) {
+        if (route.endpoint().access() != Endpoint.Access.RESOURCE) {
+            return route;
+        }
+        return new Route<>(
+                route.endpoint(),
+                route.resource(),
+                (caller, request) -> {
+                    if (!caller.credential().root()) {
+                        String arn = route.resource().apply(request);
+                        requireReach(cluster, caller, route.endpoint().action(), arn);
+                    }
+                    return route.handler().handle(caller, request);
+                });
+    }
+
+    private static void requireReach(AdminCluster cluster, Caller caller, String action, String arn)
+            throws IOException, InterruptedException {
+        String prefix = PolicyRequest.arn("");
+        if (!arn.startsWith(prefix)) {
+            return;
+        }
+        String name = arn.substring(prefix.length()).split("/", 2)[0];
+        BucketRow bucket = cluster.metadata().bucket(name).orElse(null);
+        if (bucket != null && !caller.isAllowed(action, arn, bucket.owner())) {
+            throw caller.denial(action, arn);
+        }
     }
 
     /** Returns a bucket's current row, or throws {@link AdminException}. */
@@ -88,7 +123,7 @@ public final class BucketRoutes {
             throws IOException, InterruptedException {
         String action = BucketApi.USAGE.action();
         String arn = PolicyRequest.arn(row.name());
-        return caller.isAllowed(action, arn)
+        return caller.isAllowed(action, arn, row.owner())
                 || (!caller.isDenied(action, arn)
                         && S3Permissions.of(cluster, caller, row).mayList(""));
     }

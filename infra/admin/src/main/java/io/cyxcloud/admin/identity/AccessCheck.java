@@ -5,13 +5,15 @@ import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityEvent;
+import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.auth.BucketAccessCache;
 import io.cyxcloud.s3.policy.core.Action;
+import io.cyxcloud.s3.policy.core.BucketAccess.Reason;
 import io.cyxcloud.s3.policy.core.BucketAccess;
-import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import io.cyxcloud.s3.policy.core.GlobalConditionValues;
 import io.cyxcloud.s3.policy.core.IdentityPolicyStore;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
@@ -55,54 +57,45 @@ record AccessCheck(Identities identities) {
                         PolicyRequest.arn(bucketName) + (key.isEmpty() ? "" : "/" + key),
                         new GlobalConditionValues(
                                 caller.head(), requester, caller.peer(), caller.nowMs()));
-        Verdict own = requester.policies().evaluate(request);
-        if (own == Verdict.DENIED) {
-            return new PolicyApi.AccessResult(
-                    false, "A policy of the user or its groups denies it.");
-        }
         if (action == Action.CREATE_BUCKET || action == Action.LIST_ALL_MY_BUCKETS) {
-            return new PolicyApi.AccessResult(
-                    query.name() != null,
-                    "All users may do this unless a policy denies it. Anonymous callers may not.");
+            return result(
+                    query.name() == null
+                            ? Reason.NO_ALLOW
+                            : BucketAccess.decideWithoutBucket(request));
         }
         Metadata metadata = identities.cluster().metadata();
         BucketRow bucket =
                 metadata.bucket(query.bucket())
                         .orElseThrow(() ->
                                 AdminException.notFound("there is no bucket " + query.bucket()));
-        BucketAccess access = BucketAccessCache.read(metadata, bucket);
-        boolean owner = bucket.owner().equals(requester.ownerId());
-        boolean allowed = access.allows(owner, List.of(request));
-        Verdict shared =
-                access.policy() == null ? Verdict.NO_MATCH : access.policy().evaluate(request);
+        return result(
+                BucketAccessCache.read(metadata, bucket)
+                        .decide(bucket.owner().equals(requester.account()), request));
+    }
+
+    private static PolicyApi.AccessResult result(Reason reason) {
         return new PolicyApi.AccessResult(
-                allowed, allowed ? whyAllowed(owner, own, shared) : whyDenied(shared));
-    }
-
-    private static String whyAllowed(boolean owner, Verdict own, Verdict shared) {
-        if (owner) {
-            return "The user owns the bucket.";
-        }
-        if (own == Verdict.ALLOWED) {
-            return "A policy of the user or its groups allows it.";
-        }
-        return shared == Verdict.ALLOWED
-                ? "The bucket policy allows it."
-                : "The bucket's ACL grants it.";
-    }
-
-    private static String whyDenied(Verdict shared) {
-        return switch (shared) {
-            case DENIED -> "The bucket policy denies it.";
-            case ALLOWED ->
-                    "The bucket policy cannot grant it: the action is the owner's, or public access is restricted.";
-            case NO_MATCH -> "No policy allows it, and the user does not own the bucket.";
-        };
+                reason.allows(),
+                switch (reason) {
+                    case IDENTITY_DENIES -> "A policy of the user or its groups denies it.";
+                    case POLICY_DENIES -> "The bucket policy denies it.";
+                    case ROOT, OWNER -> "The user owns the account.";
+                    case OWN_LISTING -> "Every user may list the buckets that it can use.";
+                    case IDENTITY_ALLOWS -> "A policy of the user or its groups allows it.";
+                    case POLICY_ALLOWS -> "The bucket policy allows it.";
+                    case ACL_GRANTS -> "The bucket's ACL grants it.";
+                    case OTHER_ACCOUNT ->
+                            "The bucket belongs to another account, and the user's Allow does not name it literally.";
+                    case POLICY_CANNOT_GRANT ->
+                            "The bucket policy cannot grant it: the action needs an identity policy, or public access is restricted.";
+                    case NO_ALLOW -> "No policy allows it.";
+                });
     }
 
     /** Loads the user's current policies into a store of their own. */
     private Requester requester(String name) {
-        EntityRow user = identities.row(Entity.user(name));
+        UserRow found = identities.user(name);
+        EntityRow user = identities.row(found);
         List<EntityRow> rows = new ArrayList<>(List.of(user));
         user.groups()
                 .forEach(group ->
@@ -115,6 +108,14 @@ record AccessCheck(Identities identities) {
         rows.forEach(row ->
                 store.apply(
                         new IdentityEvent.EntityChanged(new CommandId(UUID.randomUUID()), row, 0)));
-        return new Requester(user.id(), name, "", store.ofUser(name), user.labels(), 0);
+        return new Requester(
+                found.ownerId(),
+                found.account(RootCredentials.OWNER_ID),
+                name,
+                "",
+                store.ofUser(name),
+                user.labels(),
+                0,
+                false);
     }
 }

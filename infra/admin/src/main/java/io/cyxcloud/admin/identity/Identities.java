@@ -4,6 +4,7 @@ import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.events.identity.Entity;
+import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityReply;
@@ -61,11 +62,25 @@ record Identities(AdminCluster cluster) {
 
     /** Returns the ARN on which the IAM API authorizes actions on an entity. It need not exist. */
     String arn(Entity entity) {
-        return find(entity).map(Identities::arnOf).orElseGet(() -> arnOfNew(entity));
+        Optional<String> existing =
+                entity.kind() == EntityKind.USER
+                        ? findUser(entity.name()).map(user -> arnOf(user, row(user)))
+                        : find(entity).map(Identities::arnOf);
+        return existing.orElseGet(() -> arnOfNew(entity));
     }
 
+    /** Returns a user's policies, groups and labels. */
+    EntityRow row(UserRow user) {
+        return registry().entity(Entity.user(user.name())).orElseGet(() -> bare(user));
+    }
+
+    /** Returns the ARN of an entity that is not a tenant. */
     static String arnOf(EntityRow row) {
         return AccountId.iamArn(RootCredentials.OWNER_ID, row);
+    }
+
+    static String arnOf(UserRow user, EntityRow row) {
+        return AccountId.iamArn(user.account(RootCredentials.OWNER_ID), row);
     }
 
     /**

@@ -165,8 +165,9 @@ record PolicyRoutes(Identities identities) {
     private PolicyApi.HeldPolicies held(Caller caller, Entity entity) {
         EntityRow row = identities.row(entity);
         String title = PolicyApi.title(entity.kind());
-        caller.require("iam:Get" + title + "Policy", Identities.arnOf(row));
-        caller.require("iam:ListAttached" + title + "Policies", Identities.arnOf(row));
+        String arn = identities.arn(entity);
+        caller.require("iam:Get" + title + "Policy", arn);
+        caller.require("iam:ListAttached" + title + "Policies", arn);
         return new PolicyApi.HeldPolicies(
                 Stream.concat(
                                 row.inline().stream()

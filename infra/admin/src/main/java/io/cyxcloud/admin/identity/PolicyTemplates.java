@@ -1,5 +1,6 @@
 package io.cyxcloud.admin.identity;
 
+import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
 import io.cyxcloud.s3.protocol.core.ObjectNames;
 import java.util.List;
@@ -25,7 +26,8 @@ final class PolicyTemplates {
                 template(
                         "One user may read",
                         bucket,
-                        "{'Effect':'Allow','Principal':{'AWS':'arn:aws:iam::000000000000:user/NAME'},'Action':['s3:GetObject','s3:ListBucket'],'Resource':['ARN','ARN/*']}"),
+                        "{'Effect':'Allow','Principal':{'AWS':'%s'},'Action':['s3:GetObject','s3:ListBucket'],'Resource':['ARN','ARN/*']}"
+                                .formatted(Identities.arnOfNew(Entity.user("NAME")))),
                 template(
                         "Require TLS",
                         bucket,

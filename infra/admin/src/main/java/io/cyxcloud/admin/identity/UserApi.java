@@ -28,6 +28,7 @@ public final class UserApi {
             String name,
             String displayName,
             String ownerId,
+            boolean tenant,
             long createdMs,
             @Nullable List<Key> keys,
             UserQuota quota,
@@ -35,12 +36,18 @@ public final class UserApi {
             @Nullable List<String> policies,
             @Nullable List<String> groups) {}
 
-    /** Limits for all buckets of a user. 0 means no limit, or the default number of buckets. */
+    /** Limits for all buckets of a tenant. 0 means no limit, or the default number of buckets. */
     public record UserQuota(long sizeBytesMax, long objectCountMax, long bucketCountMax) {}
 
     public record QuotaChange(String name, UserQuota quota) {}
 
-    public record NewUser(String name, @Nullable String displayName) {}
+    /** A tenant owns a separate account. Any other user is a member of root's account. */
+    public record NewUser(String name, @Nullable String displayName, boolean tenant) {
+        /** Describes a member. */
+        public NewUser(String name, @Nullable String displayName) {
+            this(name, displayName, false);
+        }
+    }
 
     public record Key(String accessKey, AccessKeyStatus status, long createdMs) {}
 
@@ -100,7 +107,7 @@ public final class UserApi {
                             "iam:CreateUser",
                             NewUser.class,
                             None.class,
-                            "Create a user.")
+                            "Create a user. A tenant also needs admin:CreateTenant.")
                     .with(Endpoint.Access.RESOURCE);
     public static final Endpoint<Name, User> DELETE =
             Endpoint.post(
@@ -118,7 +125,7 @@ public final class UserApi {
                             "admin:SetUserQuota",
                             QuotaChange.class,
                             None.class,
-                            "Set the quota for all buckets of a user.")
+                            "Set the quota for all buckets of a tenant.")
                     .with(Endpoint.Access.RESOURCE);
     public static final Endpoint<LogLimit, None> SET_LOG_LIMIT =
             Endpoint.post(

@@ -18,6 +18,7 @@ import io.cyxcloud.events.identity.IdentityCommand.SetUserQuota;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.s3.identity.AccessKeyPair;
+import io.cyxcloud.s3.policy.core.AdminActions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -44,15 +45,7 @@ record UserRoutes(Identities identities) {
                 new Route<>(
                         UserApi.CREATE,
                         user -> Identities.arnOfNew(Entity.user(user.name())),
-                        (caller, user) ->
-                                identities.change(id ->
-                                        new CreateUser(
-                                                id,
-                                                user.name(),
-                                                Objects.requireNonNullElse(
-                                                        user.displayName(), user.name()),
-                                                AccessKeyPair.newId(),
-                                                caller.nowMs()))),
+                        this::create),
                 new Route<>(UserApi.DELETE, user -> userArn(user.name()), this::delete),
                 new Route<>(UserApi.SET_QUOTA, change -> userArn(change.name()), this::setQuota),
                 Route.of(UserApi.SET_LOG_LIMIT, (_, limit) -> setLogLimit(limit.sizeBytesMax())),
@@ -81,6 +74,20 @@ record UserRoutes(Identities identities) {
                                                 id, Entity.group(group.name()), caller.nowMs()))),
                 membership(UserApi.ADD_MEMBER, true),
                 membership(UserApi.REMOVE_MEMBER, false));
+    }
+
+    private None create(Caller caller, UserApi.NewUser user) {
+        if (user.tenant()) {
+            caller.require(AdminActions.CREATE_TENANT, "*");
+        }
+        return identities.change(id ->
+                new CreateUser(
+                        id,
+                        user.name(),
+                        Objects.requireNonNullElse(user.displayName(), user.name()),
+                        AccessKeyPair.newId(),
+                        user.tenant(),
+                        caller.nowMs()));
     }
 
     private String userArn(String name) {
@@ -116,12 +123,13 @@ record UserRoutes(Identities identities) {
     }
 
     private static UserApi.User view(Caller caller, UserRow user, EntityRow row) {
-        String arn = Identities.arnOf(row);
+        String arn = Identities.arnOf(user, row);
         Quota quota = user.quota();
         return new UserApi.User(
                 user.name(),
                 user.displayName(),
                 user.ownerId(),
+                user.tenant(),
                 user.createdMs(),
                 caller.isAllowed("iam:ListAccessKeys", arn)
                         ? AccessKeyRoutes.list(user).keys()

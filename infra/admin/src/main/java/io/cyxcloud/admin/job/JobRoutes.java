@@ -78,7 +78,7 @@ public final class JobRoutes {
                         bucket.name(),
                         bucket.bucket(),
                         description,
-                        caller.credential().arn(),
+                        caller.principal(),
                         caller.name(),
                         caller.nowMs(),
                         Json.text(parameters),
@@ -97,7 +97,7 @@ public final class JobRoutes {
      */
     public static void admitRestore(Metadata metadata, Caller caller, BucketRow bucket) {
         JobStore store = new JobStore(metadata);
-        String principal = caller.credential().arn();
+        String principal = caller.principal();
         List<JobRow> all = store.list(JobKind.RESTORE.id("")).toList();
         List<JobRow> open = all.stream().filter(job -> !job.state().hasEnded()).toList();
         if (!caller.isAllowed(JobApi.MANAGE_ALL, PolicyRequest.arn(bucket.name()))
@@ -312,6 +312,6 @@ public final class JobRoutes {
     }
 
     private boolean isOwn(JobRow job) {
-        return job.spec().principal().equals(caller.credential().arn());
+        return job.spec().principal().equals(caller.principal());
     }
 }

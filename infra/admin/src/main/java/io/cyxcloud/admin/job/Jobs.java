@@ -232,7 +232,7 @@ public final class Jobs implements AutoCloseable {
         }
 
         private boolean belongsTo(Caller caller) {
-            return owner.credential().arn().equals(caller.credential().arn());
+            return owner.principal().equals(caller.principal());
         }
 
         private boolean isVisibleTo(Caller caller) {

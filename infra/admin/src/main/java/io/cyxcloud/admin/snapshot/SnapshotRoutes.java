@@ -174,7 +174,9 @@ public final class SnapshotRoutes {
                 .allows(Action.GET_OBJECT, "*")) {
             throw caller.denial("s3:GetObject", BucketRoutes.objectArn(request.bucket(), "*"));
         }
-        if (caller.isDenied("s3:CreateBucket", PolicyRequest.arn(request.fork()))) {
+        if (caller.credential().requester().isMember()
+                ? !caller.isAllowed("s3:CreateBucket", PolicyRequest.arn(request.fork()))
+                : caller.isDenied("s3:CreateBucket", PolicyRequest.arn(request.fork()))) {
             throw caller.denial("s3:CreateBucket", PolicyRequest.arn(request.fork()));
         }
         UserCredentials users =

@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
         description = "Show the monthly usage of tenants and disks.",
         synopsisSubcommandLabel = "[COMMAND]",
         footer = {
-            "Includes only the days closed by 'usage close'. A tenant is a user that owns buckets.",
+            "Includes only the days closed by 'usage close'. Each account is a tenant, and root's includes its members.",
             "Examples:",
             "  cyxcloud usage --month 2026-12",
             "  cyxcloud usage --tenant alice --csv",

@@ -40,7 +40,7 @@ public final class UserCommand implements Callable<Integer> {
             name = "create",
             description = "Create a user.",
             footer =
-                    "Without --key, the user has no access key. 'cyxcloud user key create NAME' adds one.")
+                    "A user can do only what a policy allows, unless it is a tenant. Without --key, the user has no access key. 'cyxcloud user key create NAME' adds one.")
     int create(
             @Mixin AdminOptions admin,
             @Parameters(
@@ -52,6 +52,11 @@ public final class UserCommand implements Callable<Integer> {
                             paramLabel = "TEXT",
                             description = "Display name in S3 responses. Default: NAME.")
                     @Nullable String displayName,
+            @Option(
+                            names = "--tenant",
+                            description =
+                                    "Give the user a separate account, in which it creates and owns buckets.")
+                    boolean tenant,
             @Option(
                             names = "--policy",
                             paramLabel = "POLICY",
@@ -67,7 +72,7 @@ public final class UserCommand implements Callable<Integer> {
         UserApi.NewKey key = pair.request(name);
         boolean hasKey = withKey || key.accessKey() != null;
         try (AdminClient client = admin.open("user create")) {
-            var _ = client.call(UserApi.CREATE, new UserApi.NewUser(name, displayName));
+            var _ = client.call(UserApi.CREATE, new UserApi.NewUser(name, displayName, tenant));
             try {
                 for (String policy : policies == null ? List.<String>of() : policies) {
                     var _ =
@@ -115,20 +120,23 @@ public final class UserCommand implements Callable<Integer> {
     @Command(
             name = "delete",
             description = "Delete a user that has no access keys, policies or groups.",
-            footer = "The user's buckets are kept. The root key can access and delete them.")
+            footer = "A tenant's buckets are kept. The root key can access and delete them.")
     int delete(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "NAME", description = "User name.") String name)
             throws InterruptedException, IOException {
         UserApi.User user = admin.call(UserApi.DELETE, new UserApi.Name(name));
         Terminal.print(
-                spec, "deleted %s; buckets of owner %s stay".formatted(name, user.ownerId()));
+                spec,
+                user.tenant()
+                        ? "deleted %s; buckets of owner %s stay".formatted(name, user.ownerId())
+                        : "deleted " + name);
         return 0;
     }
 
     @Command(
             name = "quota",
-            description = "Show or set the quota for all of a user's buckets combined.",
+            description = "Show or set the quota for all of a tenant's buckets combined.",
             footer = "Gateways apply the change within seconds. Existing data is not affected.")
     int quota(
             @Mixin AdminOptions admin,

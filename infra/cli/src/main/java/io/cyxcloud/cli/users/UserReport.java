@@ -19,16 +19,17 @@ final class UserReport {
         StringBuilder out = new StringBuilder();
         out.append(
                 "name                 display name             keys  created              "
-                        + " owner\n");
+                        + " account  id\n");
         for (UserApi.User user : users) {
             out.append(
                     String.format(
                             Locale.ROOT,
-                            "%-20s %-24s %4s  %-20s  %s%n",
+                            "%-20s %-24s %4s  %-20s  %-7s  %s%n",
                             user.name(),
                             user.displayName(),
                             user.keys() == null ? "?" : String.valueOf(user.keys().size()),
                             time(user.createdMs()),
+                            user.tenant() ? "tenant" : "root",
                             user.ownerId()));
         }
         return out.toString();

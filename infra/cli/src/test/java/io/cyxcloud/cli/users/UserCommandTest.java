@@ -23,6 +23,7 @@ class UserCommandTest {
                     "alice",
                     "Alice A.",
                     "ab".repeat(32),
+                    true,
                     1_700_000_000_123L,
                     KEYS,
                     new UserApi.UserQuota(0, 0, 0),
@@ -46,7 +47,7 @@ class UserCommandTest {
                 .hasSize(2)
                 .last()
                 .asString()
-                .matches("alice +Alice A\\. +1 +2023-11-14T22:13:20Z +(ab){32}");
+                .matches("alice +Alice A\\. +1 +2023-11-14T22:13:20Z +tenant +(ab){32}");
         assertThat(UserReport.keys(KEYS).lines().toList())
                 .hasSize(2)
                 .last()

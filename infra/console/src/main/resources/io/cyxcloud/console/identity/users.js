@@ -23,6 +23,7 @@ import {accessCheck} from './policy-editor.js';
 
 const PAGE_SIZE = 100;
 const GIB = 2 ** 30;
+const account = row => (row.tenant ? 'Tenant' : 'Root');
 
 async function create() {
   const values = await dialog({
@@ -30,10 +31,15 @@ async function create() {
     action: 'Create',
     content: [
       field('User name', input('name', {required: true}), 'Up to 64 letters, digits or any of +=,.@_-'),
+      field(
+        'Separate tenant account',
+        input('tenant', {type: 'checkbox'}),
+        'A tenant creates and owns buckets. Any other user can do only what a policy allows.',
+      ),
       can('attachUserPolicy') && (await policyFields(true)),
       can('createAccessKey') && field('Generate an access key', input('key', {type: 'checkbox', checked: true})),
     ],
-    submit: given => post('users/create', {name: given.name}).then(() => given),
+    submit: given => post('users/create', {name: given.name, tenant: Boolean(given.tenant)}).then(() => given),
   });
   if (!values) return;
   const {name} = values;
@@ -64,6 +70,7 @@ export async function users(container, {search = '', after}, signal) {
             'Users',
             [
               {title: 'Name', cell: row => el('a', {href: href('user', {name: row.name})}, row.name)},
+              {title: 'Account', cell: account},
               {title: 'Attached policies', cell: row => names(row.policies)},
               {title: 'Groups', cell: row => names(row.groups)},
               {title: 'Keys', right: true, cell: row => row.keys?.length ?? 'Hidden'},
@@ -145,7 +152,7 @@ export async function user(container, {name}, signal) {
   const remove = async () =>
     (await confirm({
       title: `Delete ${name}?`,
-      text: "The user must have no access keys, policies or groups. The user's buckets remain.",
+      text: "The user must have no access keys, policies or groups. A tenant's buckets remain.",
       action: 'Delete',
       submit: () => post('users/delete', {name}),
     })) && go('users');
@@ -158,6 +165,7 @@ export async function user(container, {name}, signal) {
         'Details',
         pairs([
           ['Display name', row.displayName],
+          ['Account', account(row)],
           ['ARN', row.arn],
           ['Created', time(row.createdMs)],
         ]),
@@ -165,7 +173,7 @@ export async function user(container, {name}, signal) {
       row.keys && card('Access keys', keyList(name)),
       row.policies && card('Policies', heldPolicies('User', name)),
       row.groups && groupsCard(row),
-      quotaCard(row),
+      row.tenant && quotaCard(row),
       can('checkAccess') && card('Can this user do this?', accessCheck({user: name})),
     ),
   );

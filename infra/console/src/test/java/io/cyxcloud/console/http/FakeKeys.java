@@ -28,7 +28,7 @@ final class FakeKeys implements Credentials {
             var parsed =
                     Objects.requireNonNull(
                             IdentityPolicies.NONE.withSessionPolicy(document).sessionPolicy());
-            user = user.with(new IdentityPolicies(parsed, null, false));
+            user = user.with(new IdentityPolicies(parsed, null));
         }
         keys.put(name, user);
     }

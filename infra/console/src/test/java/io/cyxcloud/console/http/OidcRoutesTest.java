@@ -172,9 +172,11 @@ class OidcRoutesTest {
         Caller again = caller(signIn(claims -> claims.setClaim("groups", "typo")));
         assertThat(again.credential().ownerId()).isEqualTo(alice.credential().ownerId());
         assertThat(again.isAllowed("s3:GetObject", "arn:aws:s3:::b/k")).isFalse();
-        assertThat(again.isDenied("s3:CreateBucket", "arn:aws:s3:::b")).isTrue();
-        assertThat(caller(signIn(claims -> claims.setSubject("5678"))).credential().ownerId())
-                .isNotEqualTo(alice.credential().ownerId());
+        assertThat(again.isAllowed("s3:CreateBucket", "arn:aws:s3:::b")).isFalse();
+        assertThat(again.credential().requester().isMember()).isTrue();
+        Credential namesake = caller(signIn(claims -> claims.setSubject("5678"))).credential();
+        assertThat(namesake.ownerId()).isNotEqualTo(alice.credential().ownerId());
+        assertThat(namesake.arn()).isNotEqualTo(alice.credential().arn());
     }
 
     @Test

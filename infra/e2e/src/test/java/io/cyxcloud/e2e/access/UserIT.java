@@ -41,7 +41,7 @@ import software.amazon.awssdk.services.s3.model.Bucket;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** Creates two users with the CLI and tests their access through a real gateway. */
+/** Creates two tenants with the CLI and tests their access through a real gateway. */
 @ExtendWith(SharedCluster.class)
 class UserIT {
 
@@ -249,7 +249,7 @@ class UserIT {
     }
 
     private User user(String name) throws IOException {
-        ok("create", name, "--display-name", name + " of the test");
+        ok("create", name, "--tenant", "--display-name", name + " of the test");
         JsonNode pair = Json.MAPPER.readTree(ok("key", "create", name, "--json").out());
         String accessKey = pair.get("accessKey").asText();
         String secret = pair.get("secret").asText();

@@ -140,9 +140,14 @@ class ReferencePagesTest {
     void adminApi() throws IOException {
         List<Endpoint<?, ?>> endpoints =
                 AdminService.of(AdminCluster.local(new ConfigLoader().load())).endpoints();
-        var checkedByJobRoutes =
-                Stream.of("admin:ManageAllJobs", "admin:ListMigrations", "admin:ListReplication");
-        assertThat(Stream.concat(endpoints.stream().map(Endpoint::action), checkedByJobRoutes))
+        var withoutRoute =
+                Stream.of(
+                        "admin:ManageAllJobs",
+                        "admin:ListMigrations",
+                        "admin:ListReplication",
+                        AdminActions.ACCESS_ALL_ACCOUNTS,
+                        AdminActions.CREATE_TENANT);
+        assertThat(Stream.concat(endpoints.stream().map(Endpoint::action), withoutRoute))
                 .filteredOn(action -> action.startsWith("admin:"))
                 .hasSameElementsAs(AdminActions.ALL);
         Page page =

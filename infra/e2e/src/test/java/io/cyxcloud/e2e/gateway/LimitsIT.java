@@ -257,7 +257,7 @@ class LimitsIT {
     }
 
     private S3AsyncClient user(MachineCluster cluster, String name) throws IOException {
-        var _ = command("user", "create", name);
+        var _ = command("user", "create", name, "--tenant");
         JsonNode pair =
                 Json.MAPPER.readTree(
                         command("user", "key", "create", name, "--json")

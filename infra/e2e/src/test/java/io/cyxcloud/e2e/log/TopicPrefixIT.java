@@ -45,7 +45,7 @@ class TopicPrefixIT {
         try (PrefixedCluster cluster = new PrefixedCluster(directory, PREFIX)) {
             cluster.start();
             cluster.startWorker();
-            cluster.run(0, "user", "create", "alice");
+            cluster.run(0, "user", "create", "alice", "--tenant");
             String created = cluster.run(0, "user", "key", "create", "alice", "--json");
             JsonNode key =
                     Json.MAPPER.readTree(

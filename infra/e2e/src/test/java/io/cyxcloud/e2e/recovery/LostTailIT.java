@@ -128,7 +128,7 @@ class LostTailIT {
     @Tag("long")
     void commandsLostUnderARunningClusterAreListedAndUndone() throws Exception {
         Map<Path, Long> before = files.sizes("cyx.object-commands", "cyx.identity-commands");
-        run(0, "user", "create", "alice");
+        run(0, "user", "create", "alice", "--tenant");
         JsonNode key = Json.MAPPER.readTree(run(0, "user", "key", "create", "alice", "--json"));
         try (TestBucketClient objects = objects();
                 TestBucketClient alice = objectsOf(key)) {

@@ -62,11 +62,11 @@ class AttributePathsIT {
         this.written = objects.create(source);
     }
 
-    /** Root makes the copies, so only another user's samples show that a path resets the owner. */
+    /** Root makes the copies, so only a tenant's samples show that a path resets the owner. */
     private AwsCredentialsProvider secondUser() throws Exception {
         String name = UUID.randomUUID().toString();
         try (AdminSession root = AdminSession.open(cluster)) {
-            var _ = root.admin().call(UserApi.CREATE, new UserApi.NewUser(name, null));
+            var _ = root.admin().call(UserApi.CREATE, new UserApi.NewUser(name, null, true));
             var policy = new PolicyApi.Binding(name, "administrator");
             var _ = root.admin().call(PolicyApi.of(EntityKind.USER).attach(), policy);
             var key = root.admin().call(UserApi.CREATE_KEY, new UserApi.NewKey(name, null, null));

@@ -102,7 +102,7 @@ class ImportIT {
                         HttpAdminClient.SERVICE);
         try (AdminClient admin = HttpAdminClient.connect(cluster.endpoint(), () -> signer);
                 RawS3Client s3 = client(name, "a-chosen-secret")) {
-            var _ = admin.call(UserApi.CREATE, new UserApi.NewUser(name, null));
+            var _ = admin.call(UserApi.CREATE, new UserApi.NewUser(name, null, true));
             allow(admin, name, "*");
             var _ =
                     admin.call(

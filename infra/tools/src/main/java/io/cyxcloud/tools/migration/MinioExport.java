@@ -102,10 +102,6 @@ public final class MinioExport {
         note(
                 "users",
                 "",
-                "unlike in MinIO, a user may create buckets unless a policy denies s3:CreateBucket");
-        note(
-                "users",
-                "",
                 "unlike in MinIO, ListBuckets shows exactly the buckets that a user may use");
         MinioPolicy.COMMON_DIFFERENCES.forEach(text -> note("users", "", text));
         each(

@@ -239,7 +239,7 @@ final class RandomLog {
                             Topics.IDENTITY_EVENTS,
                             0,
                             new UserCreated(
-                                    Given.command(number), "u", "", "" + number % 5, timeMs));
+                                    Given.command(number), "u", "", "" + number % 5, true, timeMs));
             case 3 ->
                     add(
                             Topics.IDENTITY_EVENTS,

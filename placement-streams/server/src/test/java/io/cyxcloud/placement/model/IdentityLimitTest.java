@@ -76,7 +76,7 @@ class IdentityLimitTest {
     }
 
     private IdentityReply create(String name) {
-        return execute(new CreateUser(id(), name, name, "a".repeat(64), 1));
+        return execute(new CreateUser(id(), name, name, "a".repeat(64), true, 1));
     }
 
     private IdentityReply execute(IdentityCommand command) {

@@ -69,6 +69,7 @@ class IdentityModelTest {
                                                 c.name(),
                                                 c.displayName(),
                                                 c.ownerId(),
+                                                c.tenant(),
                                                 c.atMs(),
                                                 List.of()))
                                 == null;
@@ -83,10 +84,11 @@ class IdentityModelTest {
                 }
                 case SetUserQuota c -> {
                     UserRow user = users.get(c.name());
-                    if (user != null) {
-                        put(user, user.keys(), c.quota());
+                    if (user == null || !(user.tenant() || c.quota().equals(Quota.NONE))) {
+                        yield false;
                     }
-                    yield user != null;
+                    put(user, user.keys(), c.quota());
+                    yield true;
                 }
                 case CreateAccessKey c -> {
                     UserRow user = users.get(c.user());
@@ -151,6 +153,7 @@ class IdentityModelTest {
                             user.name(),
                             user.displayName(),
                             user.ownerId(),
+                            user.tenant(),
                             user.createdMs(),
                             keys,
                             quota));

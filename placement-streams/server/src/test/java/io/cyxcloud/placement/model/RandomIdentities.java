@@ -45,7 +45,9 @@ public final class RandomIdentities {
             return entityCommand(id, user, atMs);
         }
         return switch (random.nextInt(9)) {
-            case 0, 1 -> new CreateUser(id, user, "U " + user, "%064x".formatted(number), atMs);
+            case 0, 1 ->
+                    new CreateUser(
+                            id, user, "U " + user, "%064x".formatted(number), number % 3 > 0, atMs);
             case 2 -> new DeleteUser(id, user, atMs);
             case 3, 4 ->
                     new CreateAccessKey(

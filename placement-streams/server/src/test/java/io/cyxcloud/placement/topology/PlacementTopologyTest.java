@@ -309,7 +309,7 @@ class PlacementTopologyTest {
     @Test
     void servesUsersAndEmitsEventsKeyedByAccessKey() {
         CreateUser create =
-                new CreateUser(Given.command(1), "alice", "Alice", "%064x".formatted(1), 5);
+                new CreateUser(Given.command(1), "alice", "Alice", "%064x".formatted(1), false, 5);
         String accessKey = "CYXKEYAAAAAAAAAAAAAA";
         EncryptedSecret secret =
                 new EncryptedSecret(

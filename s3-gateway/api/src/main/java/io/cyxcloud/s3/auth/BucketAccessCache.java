@@ -17,12 +17,13 @@ import io.cyxcloud.s3.policy.core.BucketPolicy;
  * request fails rather than being allowed. Thread-safe.
  */
 public final class BucketAccessCache {
-    /** About 100 MB if every bucket has a 20 KiB policy and an ACL of 100 grants. */
+    /** About 100 MB per cache if every bucket has a 20 KiB policy and an ACL of 100 grants. */
     private static final int BUCKETS_MAX = 1_000;
 
     private final Metadata metadata;
 
     private final BucketCache<BucketAccess> cache = new BucketCache<>(BUCKETS_MAX);
+    private final BucketCache<BucketAccess> stale = new BucketCache<>(BUCKETS_MAX);
 
     public BucketAccessCache(Metadata metadata) {
         this.metadata = metadata;
@@ -35,19 +36,22 @@ public final class BucketAccessCache {
 
     /** Reads possibly stale rules, for a request that accepts stale metadata. */
     BucketAccess readStale(BucketRow bucket) {
-        return read(metadata.staleOk(), bucket);
+        return stale.get(bucket, () -> read(metadata.staleOk(), bucket));
     }
 
     /** Invalidates a bucket's entry after this gateway changed its access rules. */
     public void invalidate(String bucket) {
         cache.invalidate(bucket);
+        stale.invalidate(bucket);
     }
 
     /** Reads the bucket's current access rules, bypassing the cache. */
     public static BucketAccess read(Metadata metadata, BucketRow bucket) {
         BucketPolicy policy =
                 metadata.setting(bucket.name(), BucketSetting.POLICY)
-                        .map(row -> BucketPolicy.parse(row.document().toArray(), bucket.name()))
+                        .map(row ->
+                                BucketPolicy.parse(row.document().toArray(), bucket.name())
+                                        .withIndexKeys(row.indexKeys()))
                         .orElse(null);
         return new BucketAccess(
                 policy,

@@ -3,10 +3,9 @@ package io.cyxcloud.s3.auth;
 import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.s3.auth.core.Authentication;
-import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.SigningMethod;
 import io.cyxcloud.s3.policy.core.BucketAccess;
 import io.cyxcloud.s3.policy.core.BucketAcls;
-import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import io.cyxcloud.s3.policy.core.GlobalConditionValues;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
 import io.cyxcloud.s3.policy.core.Requester;
@@ -14,12 +13,13 @@ import io.cyxcloud.s3.policy.core.Sharing;
 import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.S3Error;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes the sender of one request. The root key bypasses all policies. Thread-safe.
+ * Authorizes the sender of one request, by the rules of {@link BucketAccess}. Thread-safe.
  *
  * @param regions the regions that buckets can be in
  * @param nowMs the request time in Unix ms
@@ -35,29 +35,82 @@ public record RequestAuthorizer(
         long nowMs,
         boolean staleOk,
         Runnable onEvaluation) {
+    /**
+     * Marks the root key's requests for the cluster's own work, such as migration and replication.
+     * No policy binds them.
+     */
+    public static final String INTERNAL_HEADER = "x-cyx-internal";
+
     /** Returns whether the sender has all required permissions in the bucket. */
     public boolean allows(BucketRow bucket, List<RequiredPermission> required) {
         Requester requester = requester();
-        return requester == null || allows(bucket, requester, required);
+        boolean inAccount = bucket.owner().equals(requester.account());
+        boolean controlsPolicy = requester.root() || (inAccount && !requester.isMember());
+        if (required.isEmpty() && (controlsPolicy || requester.policies().mayAllow())) {
+            return true;
+        }
+        // skip the bucket policy, so that its owner can replace one that no longer parses
+        BucketAccess access =
+                controlsPolicy && required.stream().allMatch(one -> one.action().isOwnerOnly())
+                        ? BucketAccess.none(bucket.owner())
+                        : access(bucket, requester);
+        return isUnrestricted(requester, access)
+                || access.allows(
+                        inAccount,
+                        required.stream()
+                                .map(one -> request(bucket.name(), bucket, requester, one))
+                                .toList());
+    }
+
+    /** Returns whether a Deny in the sender's or the bucket's policy applies to any permission. */
+    public boolean isDenied(BucketRow bucket, List<RequiredPermission> required) {
+        Requester requester = requester();
+        BucketAccess access = access(bucket, requester);
+        boolean inAccount = bucket.owner().equals(requester.account());
+        return required.stream()
+                .map(permission -> request(bucket.name(), bucket, requester, permission))
+                .anyMatch(request -> access.decide(inAccount, request).isDeny());
+    }
+
+    /** Root needs no evaluation in a bucket without a policy. */
+    private static boolean isUnrestricted(Requester requester, BucketAccess access) {
+        return requester.root() && access.policy() == null;
     }
 
     /**
-     * Returns whether the sender's identity policies explicitly deny any required permission.
+     * Returns whether the sender lacks a permission of an operation without an existing bucket.
      *
      * @param bucket the bucket name, or {@code *} if the operation has no bucket
      */
     public boolean denies(String bucket, List<RequiredPermission> required) {
-        return denies(bucket, null, required);
+        Requester requester = requester();
+        return !requester.root()
+                && required.stream()
+                        .map(permission -> request(bucket, null, requester, permission))
+                        .anyMatch(request -> !BucketAccess.decideWithoutBucket(request).allows());
     }
 
-    private boolean denies(
-            String bucket, @Nullable BucketRow row, List<RequiredPermission> required) {
-        Requester requester = requester();
-        return requester != null
-                && required.stream()
-                        .map(permission -> request(bucket, row, requester, permission))
-                        .anyMatch(policyRequest ->
-                                requester.policies().evaluate(policyRequest) == Verdict.DENIED);
+    /**
+     * Returns whether this is a request of the cluster's own work. Only a Version 4 signature in a
+     * header counts: the holder of a form or a Version 2 URL could add the marker to the query.
+     *
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception if {@link #INTERNAL_HEADER} is misused
+     */
+    public boolean isInternal() {
+        String value = head.headers().first(INTERNAL_HEADER);
+        if (value == null) {
+            return false;
+        }
+        if (value.equals("true")
+                && authentication instanceof Authentication.Signed signed
+                && signed.credential().root()
+                && signed.method().version() == SigningMethod.Version.V4
+                && signed.method().location() == SigningMethod.Location.HEADER) {
+            return true;
+        }
+        throw S3Error.ACCESS_DENIED.failure(
+                INTERNAL_HEADER
+                        + " must be true, and needs the root key and a Version 4 Authorization header.");
     }
 
     /**
@@ -75,16 +128,16 @@ public record RequestAuthorizer(
             Map<String, String> tags,
             boolean historical) {
         Requester requester = requester();
-        if (requester == null) {
+        BucketAccess access = access(bucket, requester);
+        if (isUnrestricted(requester, access)) {
             return true;
         }
-        BucketAccess access = policies.of(bucket);
-        boolean owner = bucket.owner().equals(requester.ownerId());
+        boolean inAccount = bucket.owner().equals(requester.account());
         return required.stream()
                 .filter(RequiredPermission::afterLookup)
                 .allMatch(permission ->
                         access.allowsAfterLookup(
-                                owner,
+                                inAccount,
                                 request(
                                         bucket.name(),
                                         bucket,
@@ -102,13 +155,10 @@ public record RequestAuthorizer(
      */
     public boolean mayUse(BucketRow bucket, boolean named) {
         Requester requester = requester();
-        if (requester == null) {
+        if (requester.root()) {
             return true;
         }
-        BucketAccess access =
-                named
-                        ? policies.of(bucket)
-                        : new BucketAccess(null, false, BucketAcls.none(bucket.owner()));
+        BucketAccess access = named ? policies.of(bucket) : BucketAccess.none(bucket.owner());
         PolicyRequest listing =
                 request(bucket.name(), bucket, requester, RequiredPermission.forListing(""));
         return Sharing.mayUse(access, bucket.name(), requester, listing.values());
@@ -119,16 +169,21 @@ public record RequestAuthorizer(
         return policies.of(bucket).acls();
     }
 
-    /** Returns the requester, or null for the root key. */
-    private @Nullable Requester requester() {
+    private Requester requester() {
         return switch (authentication) {
-            case Authentication.Signed signed -> requester(signed.credential());
+            case Authentication.Signed signed -> signed.credential().requester();
             case Authentication.Anonymous _ -> Requester.ANONYMOUS;
         };
     }
 
-    private static @Nullable Requester requester(Credential credential) {
-        return credential.root() ? null : credential.requester();
+    /** Only root and the owner may use a stale policy; others could regain revoked access. */
+    private BucketAccess access(BucketRow bucket, Requester requester) {
+        if (requester.root() && isInternal()) {
+            return BucketAccess.none(bucket.owner());
+        }
+        return staleOk && (requester.root() || bucket.owner().equals(requester.ownerId()))
+                ? policies.readStale(bucket)
+                : policies.of(bucket);
     }
 
     private PolicyRequest request(
@@ -145,31 +200,10 @@ public record RequestAuthorizer(
                         new GlobalConditionValues(head, requester, peer, nowMs),
                         authentication,
                         // without a bucket, the resource is the requester's own account
-                        row == null ? requester.ownerId() : row.owner(),
+                        row == null ? requester.account() : row.owner(),
                         regions.regionOf(row == null ? "" : row.location()),
                         permission),
                 permission.afterLookup());
-    }
-
-    private boolean allows(
-            BucketRow bucket, Requester requester, List<RequiredPermission> required) {
-        boolean owner = bucket.owner().equals(requester.ownerId());
-        if (required.isEmpty() && requester.policies().mayAllow()) {
-            return true;
-        }
-        if (owner
-                && !required.isEmpty()
-                && required.stream().allMatch(n -> n.action().isOwnerOnly())) {
-            // skip the bucket policy, so that the owner can replace one that no longer parses
-            return !denies(bucket.name(), bucket, required);
-        }
-        // only the owner may use a stale policy; others could use one to regain revoked access
-        BucketAccess access = owner && staleOk ? policies.readStale(bucket) : policies.of(bucket);
-        return access.allows(
-                owner,
-                required.stream()
-                        .map(permission -> request(bucket.name(), bucket, requester, permission))
-                        .toList());
     }
 
     private static String arn(String bucket, RequiredPermission permission) {

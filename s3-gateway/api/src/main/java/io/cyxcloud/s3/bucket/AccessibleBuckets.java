@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the buckets that a caller owns or may use, sorted by name. It merges the caller's own
- * buckets, those that name it in a policy or ACL, and those that its identity policies may cover.
+ * buckets, those that name it or its account, and those that its identity policies may cover.
  * Other buckets cost nothing. Used by one thread.
  */
 final class AccessibleBuckets {
@@ -56,12 +56,16 @@ final class AccessibleBuckets {
             unnamed.add(cursor(null, null));
             return;
         }
-        unnamed.add(cursor(caller.ownerId(), null));
-        Sharing.grantKeys(caller.ownerId()).forEach(key -> granting.add(cursor(null, key)));
+        if (!caller.requester().isMember()) {
+            unnamed.add(cursor(caller.account(), null));
+        }
+        Sharing.grantKeys(caller.ownerId(), caller.account())
+                .forEach(key -> granting.add(cursor(null, key)));
         List<FindBuckets> covered = coveredByIdentity();
         if (!covered.isEmpty()) {
             unnamed.add(new BucketCursor(metadata, covered));
-            Sharing.denyKeys(caller.ownerId()).forEach(key -> denying.add(cursor(null, key)));
+            Sharing.denyKeys(caller.ownerId(), caller.account())
+                    .forEach(key -> denying.add(cursor(null, key)));
         }
     }
 

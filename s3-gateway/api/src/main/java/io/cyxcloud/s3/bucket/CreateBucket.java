@@ -71,7 +71,7 @@ public final class CreateBucket implements OperationHandler {
         checkNamespace(call, name, location);
         Bytes tags = tags(call, configuration);
         Backend backend = call.backend();
-        String owner = call.caller().ownerId();
+        String owner = call.caller().account();
         String requested = call.headers().first(OWNERSHIP);
         Ownership ownership = requested == null ? backend.ownership() : ownership(requested);
         Acl acl = requestedAcl(call, ownership, owner);
@@ -115,14 +115,14 @@ public final class CreateBucket implements OperationHandler {
     }
 
     /**
-     * Returns the maximum number of buckets that the caller may own; 0 for no limit, as for the
-     * root key.
+     * Returns the maximum number of buckets that the caller's account may have; 0 for no limit, as
+     * for the root key.
      */
     private static long bucketLimit(S3Call call) {
         if (call.caller().root()) {
             return 0;
         }
-        long own = call.backend().credentials().quota(call.caller().ownerId()).bucketCountMax();
+        long own = call.backend().credentials().quota(call.caller().account()).bucketCountMax();
         return own > 0 ? own : call.backend().bucketsPerUserMax();
     }
 
@@ -132,7 +132,7 @@ public final class CreateBucket implements OperationHandler {
             String suffix =
                     "-%s-%s-an"
                             .formatted(
-                                    AccountId.of(call.caller().ownerId()),
+                                    AccountId.of(call.caller().account()),
                                     call.backend().regions().regionOf(location));
             if (!name.endsWith(suffix)) {
                 throw S3Error.INVALID_BUCKET_NAMESPACE
@@ -159,7 +159,7 @@ public final class CreateBucket implements OperationHandler {
         Metadata metadata = call.backend().metadata();
         BucketRow row = metadata.bucket(name).orElse(null);
         if (row == null
-                || !row.owner().equals(call.caller().ownerId())
+                || !row.owner().equals(call.caller().account())
                 // re-creation never changes an existing bucket's settings
                 || !aclsMatch(BucketAccessCache.acls(metadata, row), requested)) {
             throw S3Error.BUCKET_ALREADY_EXISTS.failure().with("BucketName", name);

@@ -2,10 +2,10 @@ package io.cyxcloud.s3.bucket;
 
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.row.BucketRow;
-import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.listing.core.ContinuationToken;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
 import io.cyxcloud.s3.protocol.core.IsoTime;
+import io.cyxcloud.s3.protocol.core.Owner;
 import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.protocol.core.S3Error;
@@ -34,7 +34,7 @@ public final class ListBuckets implements OperationHandler {
 
     @Override
     public Reply handle(S3Call call) {
-        Credential caller = call.caller();
+        Owner owner = call.backend().credentials().owner(call.caller().account());
         Query query = call.query();
         boolean paged = PARAMETERS.stream().anyMatch(query::has);
         int max = paged ? Parameters.count(query, "max-buckets", PAGE_MAX) : UNPAGED_MAX;
@@ -53,7 +53,7 @@ public final class ListBuckets implements OperationHandler {
         List<BucketRow> page = truncated ? found.subList(0, max) : found;
         XmlWriter xml =
                 XmlWriter.document("ListAllMyBucketsResult")
-                        .person("Owner", caller.ownerId(), caller.displayName())
+                        .person("Owner", owner.id(), owner.displayName())
                         .open("Buckets");
         for (BucketRow row : page) {
             xml.open("Bucket")

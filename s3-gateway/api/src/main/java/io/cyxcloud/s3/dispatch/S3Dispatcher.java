@@ -58,6 +58,7 @@ import io.cyxcloud.s3.operations.core.ApiRequest;
 import io.cyxcloud.s3.operations.core.ControlApi;
 import io.cyxcloud.s3.operations.core.S3Api;
 import io.cyxcloud.s3.policy.BucketPolicyDocument;
+import io.cyxcloud.s3.policy.core.AccountMembers;
 import io.cyxcloud.s3.post.PostObject;
 import io.cyxcloud.s3.post.core.PostSignature;
 import io.cyxcloud.s3.protocol.core.Addressing;
@@ -305,7 +306,7 @@ public final class S3Dispatcher {
                                 view.metadata(),
                                 access,
                                 bucket,
-                                head.headers().first(S3Call.EXPECTED_OWNER),
+                                expectedOwner(head, signature),
                                 required);
         S3Call call =
                 new S3Call(
@@ -326,6 +327,7 @@ public final class S3Dispatcher {
                 && target.isSnapshot()) { // for the bucket's access log and usage
             context.set(new Resource(SnapshotAlias.parse(bucket).bucket(), resource.key()));
         }
+        var _ = access.isInternal();
         authorize(call, operation, required);
         request.api().checkHeaders(head.headers(), bodyBytesMin(request, body));
         var _ = ReadThrough.isMigration(call);
@@ -335,6 +337,19 @@ public final class S3Dispatcher {
         Reply reply = invoke(call, operation, handler);
         invalidateCaches(call, operation);
         return reply;
+    }
+
+    /**
+     * Returns the owner that the request's bucket must have, or null. A migration must never reach
+     * a bucket that another account has created under the name of its destination.
+     */
+    private static @Nullable String expectedOwner(RequestHead head, Authentication signature) {
+        String stated = head.headers().first(S3Call.EXPECTED_OWNER);
+        return stated == null
+                        && head.headers().has(ReadThrough.HEADER)
+                        && signature instanceof Authentication.Signed signed
+                ? signed.credential().account()
+                : stated;
     }
 
     /** Chunked and HTTP/2 bodies have no Content-Length, so only a read can detect them. */
@@ -399,6 +414,10 @@ public final class S3Dispatcher {
         }
     }
 
+    private AccountMembers members() {
+        return accounts == null ? AccountMembers.NONE : accounts.members();
+    }
+
     private static Function<S3Call, String> missing(S3Error error) {
         return call -> {
             throw error.failure().with("BucketName", call.bucketName());
@@ -409,7 +428,7 @@ public final class S3Dispatcher {
      * Creates an operation's handler. The constructor replaces POST Object's, which needs this
      * dispatcher.
      */
-    private static OperationHandler handler(Operation operation) {
+    private OperationHandler handler(Operation operation) {
         return switch (operation) {
             case LIST_BUCKETS -> new ListBuckets();
             case CREATE_BUCKET -> new CreateBucket();
@@ -450,7 +469,7 @@ public final class S3Dispatcher {
                             missing(S3Error.NO_SUCH_PUBLIC_ACCESS_BLOCK),
                             200);
             case OWNERSHIP_CONTROLS -> new BucketOwnership();
-            case BUCKET_POLICY -> new BucketPolicyDocument();
+            case BUCKET_POLICY -> new BucketPolicyDocument(this::members);
             case GET_BUCKET_POLICY_STATUS -> BucketPolicyDocument::status;
             case OBJECT_LOCK_CONFIGURATION -> new ObjectLockConfiguration();
             case BUCKET_NOTIFICATION -> new NotificationConfiguration();

@@ -3,6 +3,7 @@ package io.cyxcloud.s3.iam;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.policy.core.AccountId;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
 import java.util.Optional;
@@ -41,17 +42,16 @@ record AssumeRoleRequest(String arn, String name, String session, String policy)
     }
 
     /** Returns the role if it has exactly this ARN, which policies have been evaluated for. */
-    Optional<EntityRow> find(IamDirectory directory) {
+    Optional<EntityRow> find(IamDirectory directory, String account) {
         return directory
                 .entity(Entity.role(name))
-                .filter(row ->
-                        arn.equals(IamCall.arn(row.id(), row.entity(), row.labels().path())));
+                .filter(row -> arn.equals(AccountId.iamArn(account, row)));
     }
 
-    void write(XmlWriter out, String id) {
+    void write(XmlWriter out, String id, String account) {
         out.open("AssumedRoleUser")
                 .text("AssumedRoleId", id + ":" + session)
-                .text("Arn", Credential.arn(id, name, session))
+                .text("Arn", Credential.arn(account, name, session))
                 .close();
     }
 }

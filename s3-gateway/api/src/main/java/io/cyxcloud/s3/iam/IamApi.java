@@ -7,6 +7,7 @@ import io.cyxcloud.s3.auth.core.PayloadMode;
 import io.cyxcloud.s3.auth.core.SigV4;
 import io.cyxcloud.s3.body.RequestBody;
 import io.cyxcloud.s3.body.Upload;
+import io.cyxcloud.s3.policy.core.AccountMembers;
 import io.cyxcloud.s3.policy.core.GlobalConditionValues;
 import io.cyxcloud.s3.policy.core.Requester;
 import io.cyxcloud.s3.protocol.core.Peer;
@@ -70,7 +71,7 @@ public final class IamApi implements AccountService {
      * Creates the API.
      *
      * @param regions the signing regions, as for S3 requests
-     * @param account the account that owns groups and policies, which is the root key's
+     * @param account the owner id of root's account, which has all entities but tenants
      * @param nowMs supplies the current time in Unix ms
      */
     public IamApi(
@@ -103,6 +104,11 @@ public final class IamApi implements AccountService {
         }
     }
 
+    @Override
+    public AccountMembers members() {
+        return directory.members(account);
+    }
+
     private String handle(RequestHead head, byte[] text, Peer peer, RequestContext context) {
         long now = nowMs.getAsLong();
         IamForm form = new IamForm(Query.parse(new String(text, StandardCharsets.UTF_8)));
@@ -116,6 +122,7 @@ public final class IamApi implements AccountService {
                             WebIdentitySessions.handle(
                                     form,
                                     directory,
+                                    account,
                                     new GlobalConditionValues(head, Requester.ANONYMOUS, peer, now),
                                     now,
                                     out));

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  *
  * @param service the service prefix used in policies
  * @param directory the users, groups, roles and policies
- * @param account the account that owns groups and policies, which is the root key's
+ * @param account the owner id of root's account, which has all entities but tenants
  * @param values the condition key values for the caller's policies
  * @param nowMs the request time in Unix ms
  */
@@ -155,10 +155,15 @@ record IamCall(
     }
 
     String arn(UserRow user, EntityLabels labels) {
-        return arn(user.ownerId(), Entity.user(user.name()), labels.path());
+        return arn(user, labels.path());
     }
 
-    /** Returns an entity's ARN. Like a user, a role is a separate account. */
+    /** Returns the ARN that a user has under a path. */
+    String arn(UserRow user, String path) {
+        return AccountId.iamArn(user.account(account), Entity.user(user.name()), path);
+    }
+
+    /** Returns the ARN of an entity that is not a tenant. */
     String arn(EntityRow row) {
         return AccountId.iamArn(account, row);
     }
@@ -170,13 +175,7 @@ record IamCall(
 
     /** Returns an ARN in the root key's account. */
     String arn(Entity entity, String path) {
-        return arn(account, entity, path);
-    }
-
-    /** Formats an IAM ARN, as bucket policies use it to name a user. */
-    static String arn(String ownerId, Entity entity, String path) {
-        String kind = entity.kind().name().toLowerCase(Locale.ROOT);
-        return AccountId.iamArn(ownerId, kind + path + entity.name());
+        return AccountId.iamArn(account, entity, path);
     }
 
     private static IamException missing(String kind, String name) {

@@ -12,8 +12,11 @@ import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.placement.client.IdentityClient;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.s3.identity.SessionTokens;
+import io.cyxcloud.s3.policy.core.AccountMembers;
 import io.cyxcloud.s3.policy.core.BuiltInPolicies;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -36,6 +39,16 @@ public record IamDirectory(
     /** Returns all users, sorted by name. */
     List<UserRow> users() {
         return identities.users();
+    }
+
+    /** Returns the members of root's account, whose owner id is given. */
+    AccountMembers members(String account) {
+        Map<Entity, String> ids = new HashMap<>();
+        users().stream()
+                .filter(user -> !user.tenant())
+                .forEach(user -> ids.put(Entity.user(user.name()), user.ownerId()));
+        entities(EntityKind.ROLE).forEach(role -> ids.put(role.entity(), role.id()));
+        return new AccountMembers(account, ids);
     }
 
     /** Returns all entities of one kind, sorted by name. The rows do not include access keys. */

@@ -43,6 +43,7 @@ final class IamRoles {
                                 call.nowMs())
                         .withLabels(IamLabels.requested(call));
         IamLabels.requireCreate(call, role);
+        requireMembers(call, role.document());
         var _ =
                 call.execute(
                         new CreateEntity(
@@ -80,13 +81,15 @@ final class IamRoles {
     }
 
     private static void replace(IamCall call, XmlWriter out) {
-        var _ =
-                call.execute(
-                        new ReplaceDocument(
-                                call.commandId(),
-                                role(call).entity(),
-                                TrustPolicy.check(call.form().required("PolicyDocument")),
-                                call.nowMs()));
+        Entity role = role(call).entity();
+        String document = TrustPolicy.check(call.form().required("PolicyDocument"));
+        requireMembers(call, document);
+        var _ = call.execute(new ReplaceDocument(call.commandId(), role, document, call.nowMs()));
+    }
+
+    /** Must follow the authorization, because a rejection reveals that a user does not exist. */
+    private static void requireMembers(IamCall call, String trustPolicy) {
+        TrustPolicy.parse(trustPolicy).requireMembers(call.directory().members(call.account()));
     }
 
     private static EntityRow role(IamCall call) {

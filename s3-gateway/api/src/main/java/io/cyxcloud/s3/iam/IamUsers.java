@@ -44,7 +44,8 @@ final class IamUsers {
 
     private static void create(IamCall call, XmlWriter out) {
         String name = call.form().required("UserName");
-        UserRow user = new UserRow(name, name, AccessKeyPair.newId(), call.nowMs(), List.of());
+        UserRow user =
+                new UserRow(name, name, AccessKeyPair.newId(), false, call.nowMs(), List.of());
         EntityRow row =
                 EntityRow.of(Entity.user(name), user.ownerId(), "", "", user.createdMs())
                         .withLabels(IamLabels.requested(call));
@@ -52,7 +53,12 @@ final class IamUsers {
         var _ =
                 call.execute(
                         new CreateUser(
-                                call.commandId(), name, name, user.ownerId(), user.createdMs()));
+                                call.commandId(),
+                                name,
+                                name,
+                                user.ownerId(),
+                                user.tenant(),
+                                user.createdMs()));
         IamLabels.initialize(call, row);
         IamXml.user(call, out, "User", user, row.labels());
     }
@@ -66,7 +72,7 @@ final class IamUsers {
         }
         String path = call.form().first("NewPath");
         if (path != null) {
-            call.require(IamCall.arn(user.ownerId(), Entity.user(user.name()), path));
+            call.require(call.arn(user, path));
             IamLabels.change(call, Entity.user(user.name()), path, Map.of(), List.of());
         }
     }

@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.iam;
 
+import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.auth.core.Session;
@@ -41,7 +42,7 @@ final class StsSessions {
         Credential caller = call.caller();
         out.text("Arn", caller.arn())
                 .text("UserId", caller.ownerId())
-                .text("Account", AccountId.of(caller.ownerId()));
+                .text("Account", AccountId.of(caller.account()));
     }
 
     private static void getSessionToken(IamCall call, XmlWriter out) {
@@ -67,7 +68,7 @@ final class StsSessions {
         call.requireNotDenied(request.arn());
         Credential caller = call.caller();
         EntityRow role =
-                request.find(call.directory())
+                request.find(call.directory(), call.account())
                         .filter(row -> caller.root() || trusts(row, call))
                         .orElseThrow(() -> call.unauthorized(request.arn()));
         Session callerSession = caller.session();
@@ -86,7 +87,7 @@ final class StsSessions {
                         call.nowMs()),
                 call.nowMs() + roleSeconds(call.form(), secondsMax) * MS_PER_S,
                 request.policy());
-        request.write(out, role.id());
+        request.write(out, role.id(), call.account());
     }
 
     private static boolean trusts(EntityRow role, IamCall call) {
@@ -96,7 +97,22 @@ final class StsSessions {
                                 ? call.form().first("ExternalId")
                                 : call.values().find(key, tag);
         return TrustPolicy.parse(role.document())
-                .trusts(TrustPolicy.ASSUME_ROLE, call.caller().requester(), values);
+                .trusts(
+                        TrustPolicy.ASSUME_ROLE,
+                        call.arn(role),
+                        call.caller().requester(),
+                        call.caller().requester().isMember() && existedAt(call, role.changedMs()),
+                        values);
+    }
+
+    /** Returns whether the caller's user or role had been created by a time in Unix ms. */
+    private static boolean existedAt(IamCall call, long atMs) {
+        String id = call.caller().ownerId();
+        return call.caller().userName().isEmpty()
+                ? call.directory().entities(EntityKind.ROLE).stream()
+                        .anyMatch(role -> role.id().equals(id) && role.createdMs() <= atMs)
+                : call.directory().users().stream()
+                        .anyMatch(user -> user.ownerId().equals(id) && user.createdMs() <= atMs);
     }
 
     static void write(

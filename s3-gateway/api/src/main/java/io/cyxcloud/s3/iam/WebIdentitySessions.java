@@ -23,12 +23,14 @@ final class WebIdentitySessions {
     /**
      * Handles a request, which needs no signature.
      *
+     * @param account the owner id of root's account
      * @param values the request's global condition key values
      * @param nowMs the current time in Unix ms
      */
     static void handle(
             IamForm form,
             IamDirectory directory,
+            String account,
             ConditionValues values,
             long nowMs,
             XmlWriter out) {
@@ -37,8 +39,8 @@ final class WebIdentitySessions {
         int seconds = StsSessions.roleSeconds(form, StsSessions.ROLE_SECONDS_MAX);
         WebIdentity identity = directory.webIdentities().verify(form.required("WebIdentityToken"));
         EntityRow role =
-                request.find(directory)
-                        .filter(row -> trusts(row, identity, values))
+                request.find(directory, account)
+                        .filter(row -> trusts(row, request.arn(), identity, values))
                         .orElseThrow(() ->
                                 IamError.ACCESS_DENIED.failure(
                                         "Not authorized to perform sts:" + ACTION));
@@ -49,17 +51,20 @@ final class WebIdentitySessions {
                 new Session(role.entity().name(), request.session(), "", nowMs),
                 nowMs + seconds * StsSessions.MS_PER_S,
                 request.policy());
-        request.write(out, role.id());
+        request.write(out, role.id(), account);
         out.text("Provider", identity.provider())
                 .text("Audience", identity.audience())
                 .text("SubjectFromWebIdentityToken", identity.subject());
     }
 
-    private static boolean trusts(EntityRow role, WebIdentity identity, ConditionValues values) {
+    private static boolean trusts(
+            EntityRow role, String arn, WebIdentity identity, ConditionValues values) {
         return TrustPolicy.parse(role.document())
                 .trusts(
                         TrustPolicy.ASSUME_ROLE_WITH_WEB_IDENTITY,
+                        arn,
                         Requester.ofProvider(identity.provider()),
+                        false,
                         identity.values(values));
     }
 }

@@ -58,6 +58,7 @@ public final class UserCredentials implements Credentials {
                                         key.ownerId(),
                                         key.userName(),
                                         owner(key.ownerId()).displayName())
+                                .inAccount(known.isTenant(key) ? key.ownerId() : root.account())
                                 .with(known.policies(key))
                                 .with(known.labels(Entity.user(key.userName()))));
     }
@@ -92,6 +93,7 @@ public final class UserCredentials implements Credentials {
                     accessKey,
                     known.secret(),
                     known.ownerId(),
+                    root.account(),
                     session,
                     read.federated(known.policyNames()));
         }
@@ -104,6 +106,7 @@ public final class UserCredentials implements Credentials {
                         accessKey,
                         known.secret(),
                         known.ownerId(),
+                        root.account(),
                         session,
                         known.policy().isEmpty()
                                 ? policies

@@ -43,7 +43,7 @@ public final class ObjectAcls {
                 call.isAnonymous()
                         || (acls.ownership() == Ownership.BUCKET_OWNER_PREFERRED
                                 && AclHeaders.grantBucketOwnerFullControl(call.headers()));
-        return ownedByBucketOwner ? acls.owner() : call.caller().ownerId();
+        return ownedByBucketOwner ? acls.owner() : call.caller().account();
     }
 
     /** Returns the stored form of an ACL, which is null if it is private to the bucket owner. */

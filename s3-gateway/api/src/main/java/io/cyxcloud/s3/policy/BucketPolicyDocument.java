@@ -4,6 +4,7 @@ import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.s3.auth.BucketAccessCache;
+import io.cyxcloud.s3.policy.core.AccountMembers;
 import io.cyxcloud.s3.policy.core.BucketPolicy;
 import io.cyxcloud.s3.policy.core.Sharing;
 import io.cyxcloud.s3.protocol.core.S3Error;
@@ -16,12 +17,20 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Handles GetBucketPolicy, PutBucketPolicy, DeleteBucketPolicy and GetBucketPolicyStatus. */
 public final class BucketPolicyDocument implements OperationHandler {
     /** Larger than the policy size limit, so that the parser can return S3's error message. */
     private static final int DOCUMENT_BYTES_MAX = 128 << 10;
+
+    private final Supplier<AccountMembers> members;
+
+    /** Takes the source of the users and roles that a policy may name. */
+    public BucketPolicyDocument(Supplier<AccountMembers> members) {
+        this.members = members;
+    }
 
     @Override
     public Reply handle(S3Call call) throws IOException {
@@ -52,7 +61,7 @@ public final class BucketPolicyDocument implements OperationHandler {
         return Reply.xml(XmlWriter.document("PolicyStatus").text("IsPublic", isPublic).finish());
     }
 
-    private static Reply put(S3Call call, BucketRow bucket) throws IOException {
+    private Reply put(S3Call call, BucketRow bucket) throws IOException {
         byte[] document = call.document(DOCUMENT_BYTES_MAX);
         BucketPolicy policy = BucketPolicy.parse(document, bucket.name());
         boolean blocked =
@@ -64,7 +73,7 @@ public final class BucketPolicyDocument implements OperationHandler {
                     "Access Denied because public policies are blocked by the BlockPublicPolicy"
                             + " block public access setting.");
         }
-        return set(call, bucket, Bytes.copyOf(document), Sharing.indexKeys(policy));
+        return set(call, bucket, Bytes.copyOf(document), Sharing.indexKeys(policy, members));
     }
 
     private static Reply set(

@@ -1,6 +1,7 @@
 package io.cyxcloud.s3.request;
 
 import io.cyxcloud.s3.body.RequestBody;
+import io.cyxcloud.s3.policy.core.AccountMembers;
 import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import java.io.IOException;
@@ -15,4 +16,7 @@ public interface AccountService {
      */
     Reply handle(RequestHead head, RequestBody body, Peer peer, RequestContext context)
             throws IOException;
+
+    /** Reads the current members of root's account. Blocks until done. */
+    AccountMembers members();
 }

@@ -40,7 +40,7 @@ public interface ReadThrough {
 
     /**
      * With this header, the root key sees only what this cluster has, and cannot change claimed
-     * keys.
+     * keys or reach another account's bucket.
      */
     String HEADER = "x-cyx-migration";
 
@@ -123,7 +123,7 @@ public interface ReadThrough {
                                 .isPresent())) {
             return;
         }
-        if (bucket.awaitsLookup() && (call.isAnonymous() || !call.caller().root())) {
+        if (bucket.awaitsLookup()) {
             ObjectRow row = (named == null || named.row() == null ? source.find(key) : named).row();
             if (row == null) {
                 // The key may have versions behind a delete marker.

@@ -75,7 +75,7 @@ public final class RequiredPermissions {
 
     private List<RequiredPermission> of(Operation operation) {
         return switch (operation) {
-            // no existing bucket is involved: any authenticated user is allowed unless denied
+            // no existing bucket is involved, so only identity policies apply
             case LIST_BUCKETS -> all(Action.LIST_ALL_MY_BUCKETS);
             case CREATE_BUCKET -> forCreateBucket();
             // each key, or the form's object, is authorized separately

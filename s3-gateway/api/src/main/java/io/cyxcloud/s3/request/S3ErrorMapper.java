@@ -111,7 +111,7 @@ public final class S3ErrorMapper {
                     S3Error.TOO_MANY_BUCKETS.failure(
                             detail
                                     + " Delete a bucket, or ask the operator to raise the limit"
-                                    + " (cyxcloud user quota --buckets).");
+                                    + " of a tenant (cyxcloud user quota --buckets). Root has none.");
             case TOO_MANY_ANNOTATIONS -> S3Error.ANNOTATION_LIMIT_EXCEEDED.failure();
             case NO_SUCH_BUCKET -> S3Error.NO_SUCH_BUCKET.failure();
             case BUCKET_NOT_EMPTY -> S3Error.BUCKET_NOT_EMPTY.failure();

@@ -24,6 +24,7 @@ import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.IdentityReply.IdentityDone;
 import io.cyxcloud.events.identity.IdentityReply.IdentityRejected;
 import io.cyxcloud.events.identity.UserRow;
+import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -94,6 +95,7 @@ public final class IdentityDecider {
                         create.name(),
                         create.displayName(),
                         create.ownerId(),
+                        create.tenant(),
                         create.atMs()));
     }
 
@@ -122,6 +124,12 @@ public final class IdentityDecider {
             @Nullable UserRow user, SetUserQuota set) {
         if (user == null) {
             return noSuchUser(set.name());
+        }
+        if (!user.tenant() && !set.quota().equals(Quota.NONE)) {
+            return rejected(
+                    IdentityRejection.INVALID_INPUT,
+                    "user %s is not a tenant and owns no buckets; set a quota on each bucket instead"
+                            .formatted(user.name()));
         }
         return user.quota().equals(set.quota())
                 ? Decision.reply(new IdentityDone(user))

@@ -43,6 +43,7 @@ public final class IdentityFold {
                                     created.name(),
                                     created.displayName(),
                                     created.ownerId(),
+                                    created.tenant(),
                                     created.atMs(),
                                     List.of()));
             case UserDeleted _ -> Optional.empty();
@@ -97,6 +98,12 @@ public final class IdentityFold {
 
     private static UserRow with(UserRow user, List<AccessKeyRow> keys, Quota quota) {
         return new UserRow(
-                user.name(), user.displayName(), user.ownerId(), user.createdMs(), keys, quota);
+                user.name(),
+                user.displayName(),
+                user.ownerId(),
+                user.tenant(),
+                user.createdMs(),
+                keys,
+                quota);
     }
 }

@@ -64,7 +64,7 @@ class IdentityDeciderTest {
     }
 
     private static CreateUser create(String name) {
-        return new CreateUser(Given.command(1), name, "Alice A.", OWNER, 100);
+        return new CreateUser(Given.command(1), name, "Alice A.", OWNER, true, 100);
     }
 
     private static CreateAccessKey createKey(String accessKey) {
@@ -83,11 +83,11 @@ class IdentityDeciderTest {
 
     @Test
     void createsUserWithOwnerId() {
-        UserRow alice = new UserRow("alice", "Alice A.", OWNER, 100, List.of());
+        UserRow alice = new UserRow("alice", "Alice A.", OWNER, true, 100, List.of());
         assertThat(when(create("alice"))).isEqualTo(new IdentityDone(alice));
         assertThat(events)
                 .containsExactly(
-                        new UserCreated(Given.command(1), "alice", "Alice A.", OWNER, 100));
+                        new UserCreated(Given.command(1), "alice", "Alice A.", OWNER, true, 100));
         assertRejected(when(create("alice")), IdentityRejection.ENTITY_ALREADY_EXISTS);
     }
 
@@ -123,10 +123,10 @@ class IdentityDeciderTest {
             assertRejected(when(create(name)), IdentityRejection.INVALID_INPUT);
         }
         assertRejected(
-                when(new CreateUser(Given.command(1), "a", " ", OWNER, 1)),
+                when(new CreateUser(Given.command(1), "a", " ", OWNER, true, 1)),
                 IdentityRejection.INVALID_INPUT);
         assertRejected(
-                when(new CreateUser(Given.command(1), "a", "A", "cyxcloud-root", 1)),
+                when(new CreateUser(Given.command(1), "a", "A", "cyxcloud-root", true, 1)),
                 IdentityRejection.INVALID_INPUT);
         assertThat(events).isEmpty();
     }
@@ -140,6 +140,15 @@ class IdentityDeciderTest {
     }
 
     @Test
+    void rejectsAQuotaForAMember() {
+        var _ = when(new CreateUser(Given.command(1), "bob", "Bob", OWNER, false, 1));
+        assertThat(when(new SetUserQuota(Given.command(2), "bob", new Quota(1, 0, 0), 2)))
+                .isInstanceOfSatisfying(
+                        IdentityRejected.class,
+                        rejected -> assertThat(rejected.detail()).contains("is not a tenant"));
+    }
+
+    @Test
     void createsActiveKeyWithSecretOnlyInEvent() {
         var _ = when(create("alice"));
         UserRow alice =
@@ -147,6 +156,7 @@ class IdentityDeciderTest {
                         "alice",
                         "Alice A.",
                         OWNER,
+                        true,
                         100,
                         List.of(new AccessKeyRow(KEY, AccessKeyStatus.ACTIVE, 200)));
         assertThat(when(createKey(KEY))).isEqualTo(new IdentityDone(alice));

@@ -20,6 +20,7 @@ import io.cyxcloud.s3.policy.core.IdentityPolicyStore;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class AccessKeys {
 
     private final Map<String, StoredKey> keys = new ConcurrentHashMap<>();
     private final Map<String, String> displayNames = new ConcurrentHashMap<>();
+    private final Set<String> tenants = ConcurrentHashMap.newKeySet();
     private final Map<String, Quota> quotas = new ConcurrentHashMap<>();
     private final IdentityPolicyStore entities = new IdentityPolicyStore();
 
@@ -50,9 +52,15 @@ public final class AccessKeys {
     public void apply(IdentityEvent event) {
         switch (event) {
             case IdentityEvent.ForEntity about -> entities.apply(about);
-            case UserCreated created -> displayNames.put(created.ownerId(), created.displayName());
+            case UserCreated created -> {
+                displayNames.put(created.ownerId(), created.displayName());
+                if (created.tenant()) {
+                    tenants.add(created.ownerId());
+                }
+            }
             case UserDeleted deleted -> {
                 displayNames.remove(deleted.ownerId());
+                tenants.remove(deleted.ownerId());
                 quotas.remove(deleted.ownerId());
                 entities.apply(
                         new IdentityEvent.EntityDeleted(
@@ -104,6 +112,11 @@ public final class AccessKeys {
         return entities.ofUser(key.userName());
     }
 
+    /** Returns whether the key's user owns an account. */
+    public boolean isTenant(StoredKey key) {
+        return tenants.contains(key.ownerId());
+    }
+
     /** Returns the policies of a role, or empty if no role has this name and id. */
     public Optional<IdentityPolicies> role(String name, String id) {
         return entities.ofRole(name, id);
@@ -111,7 +124,7 @@ public final class AccessKeys {
 
     /** Returns the current policies of a federated session. */
     public IdentityPolicies federated(List<String> policyNames) {
-        return entities.ofFederated(policyNames);
+        return entities.ofPolicies(policyNames);
     }
 
     /** Returns the path and tags of a user or role. */

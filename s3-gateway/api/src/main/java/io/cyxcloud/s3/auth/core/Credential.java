@@ -9,17 +9,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * An access key, its secret and the principal that it authenticates.
  *
- * @param ownerId the account that owns resources created with this key
+ * @param ownerId the principal's own id, which is never reused
+ * @param account the owner id of the principal's account, which owns what this key creates. It
+ *     equals {@code ownerId} for root and for a tenant
  * @param userName empty for the root key and for roles
  * @param policies the principal's identity policies
  * @param labels the principal's path and tags
  * @param session the session of a temporary key; null for a long-term key
- * @param root whether this is the configured root key, which may do everything
+ * @param root whether this is the configured root key, which needs no Allow
  */
 public record Credential(
         String accessKey,
         String secretKey,
         String ownerId,
+        String account,
         String userName,
         String displayName,
         IdentityPolicies policies,
@@ -39,6 +42,7 @@ public record Credential(
                 accessKey,
                 secretKey,
                 ownerId,
+                ownerId,
                 "",
                 displayName,
                 IdentityPolicies.NONE,
@@ -47,7 +51,7 @@ public record Credential(
                 true);
     }
 
-    /** Returns the credential of a user without policies. */
+    /** Returns the credential of a tenant without policies. */
     public static Credential user(
             String accessKey,
             String secretKey,
@@ -58,6 +62,7 @@ public record Credential(
                 accessKey,
                 secretKey,
                 ownerId,
+                ownerId,
                 userName,
                 displayName,
                 IdentityPolicies.NONE,
@@ -66,12 +71,28 @@ public record Credential(
                 false);
     }
 
+    /** Returns a copy that belongs to the account with this owner id. */
+    public Credential inAccount(String other) {
+        return new Credential(
+                accessKey,
+                secretKey,
+                ownerId,
+                other,
+                userName,
+                displayName,
+                policies,
+                labels,
+                session,
+                root);
+    }
+
     /** Returns a copy with the given identity policies. */
     public Credential with(IdentityPolicies userPolicies) {
         return new Credential(
                 accessKey,
                 secretKey,
                 ownerId,
+                account,
                 userName,
                 displayName,
                 userPolicies,
@@ -86,6 +107,7 @@ public record Credential(
                 accessKey,
                 secretKey,
                 ownerId,
+                account,
                 userName,
                 displayName,
                 policies,
@@ -97,7 +119,16 @@ public record Credential(
     /** Returns a temporary credential for the same user, or for root. */
     public Credential temporary(String otherKey, String otherSecret, Session of) {
         return new Credential(
-                otherKey, otherSecret, ownerId, userName, displayName, policies, labels, of, root);
+                otherKey,
+                otherSecret,
+                ownerId,
+                account,
+                userName,
+                displayName,
+                policies,
+                labels,
+                of,
+                root);
     }
 
     /** Returns a temporary credential for a role. */
@@ -105,12 +136,14 @@ public record Credential(
             String accessKey,
             String secretKey,
             String ownerId,
+            String account,
             Session session,
             IdentityPolicies policies) {
         return new Credential(
                 accessKey,
                 secretKey,
                 ownerId,
+                account,
                 "",
                 session.role(),
                 policies,
@@ -133,29 +166,32 @@ public record Credential(
     public Requester requester() {
         return new Requester(
                 ownerId,
+                account,
                 userName,
                 session == null ? "" : session.role(),
                 policies,
                 labels,
-                session == null ? 0 : session.issuedMs());
+                session == null ? 0 : session.issuedMs(),
+                root);
     }
 
     /** Returns the principal's ARN, as STS reports it. */
     public String arn() {
         if (session != null && session.federated()) {
-            return "arn:aws:sts::%s:federated-user/%s"
-                    .formatted(AccountId.of(ownerId), session.name());
+            // A provider's user names need not be unique.
+            return "arn:aws:sts::%s:federated-user/%s/%s"
+                    .formatted(AccountId.of(account), AccountId.of(ownerId), session.name());
         }
         if (session != null && session.hasRole()) {
-            return arn(ownerId, session.role(), session.name());
+            return arn(account, session.role(), session.name());
         }
-        return AccountId.iamArn(ownerId, root ? "root" : "user" + labels.path() + userName);
+        return AccountId.iamArn(account, root ? "root" : "user" + labels.path() + userName);
     }
 
     /** Returns the ARN of an assumed-role session. */
-    public static String arn(String roleId, String role, String sessionName) {
+    public static String arn(String account, String role, String sessionName) {
         return "arn:aws:sts::%s:assumed-role/%s/%s"
-                .formatted(AccountId.of(roleId), role, sessionName);
+                .formatted(AccountId.of(account), role, sessionName);
     }
 
     /** Omits the secret. */

@@ -15,7 +15,7 @@ final class CommonMembers {
                     .ignored(
                             "x-amz-api-version* x-amz-te* x-amz-user-agent*",
                             "It only describes the client.")
-                    .implemented("x-cyx-migration")
+                    .implemented("x-cyx-internal x-cyx-migration")
                     .ignored("x-amz-request-payer", "Requester Pays cannot be enabled.")
                     .ignored("x-cyx-stale-ok", "A current response is always acceptable.")
                     .ignored("x-amz-sdk-checksum-algorithm", "There is no body checksum to name.");

@@ -1,7 +1,7 @@
 package io.cyxcloud.s3.policy.core;
 
 import io.cyxcloud.events.checksum.MessageDigests;
-import io.cyxcloud.events.identity.EntityKind;
+import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityRow;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -28,21 +28,20 @@ public final class AccountId {
         return id.equals(ownerId) || (ownerId != null && isAccountId(id) && id.equals(of(ownerId)));
     }
 
-    /**
-     * Returns an entity's ARN. Like a user, a role is a separate account. Built-in policies have
-     * the ARNs of AWS managed policies.
-     *
-     * @param account the owner id of the root key, which owns groups and policies
-     */
+    /** Returns the ARN of an entity in an account. Built-in policies have those of AWS's own. */
     public static String iamArn(String account, EntityRow row) {
-        EntityKind kind = row.entity().kind();
-        String resource =
-                kind.name().toLowerCase(Locale.ROOT) + row.labels().path() + row.entity().name();
         return BuiltInPolicies.isBuiltIn(row)
-                ? "arn:aws:iam::aws:" + resource
-                : iamArn(
-                        kind == EntityKind.ROLE || kind == EntityKind.USER ? row.id() : account,
-                        resource);
+                ? "arn:aws:iam::aws:" + resource(row.entity(), row.labels().path())
+                : iamArn(account, row.entity(), row.labels().path());
+    }
+
+    /** Returns the ARN of an entity in an account, as policies use it to name a user or role. */
+    public static String iamArn(String account, Entity entity, String path) {
+        return iamArn(account, resource(entity, path));
+    }
+
+    private static String resource(Entity entity, String path) {
+        return entity.kind().name().toLowerCase(Locale.ROOT) + path + entity.name();
     }
 
     /** Returns whether the text has the form of an account id. */

@@ -6,9 +6,16 @@ import java.util.regex.Pattern;
 
 /** The actions of the admin API. Thread-safe. */
 public final class AdminActions {
+    /** Extends an Allow whose bucket name has a wildcard to the buckets of other accounts. */
+    public static final String ACCESS_ALL_ACCOUNTS = "admin:AccessAllAccounts";
+
+    /** Is needed in addition to create a tenant, which has rights without any policy. */
+    public static final String CREATE_TENANT = "admin:CreateTenant";
+
     private static final String PREFIX = "admin:";
     private static final String NAMES =
             """
+            AccessAllAccounts CreateTenant
             CancelJob CompletePurges CreateCheckpoint CreateEncryptionKey CreateJoinToken
             CreateShareLink CreateSnapshot DeleteSnapshot DestroyEncryptionKey DisableEncryptionKey
             DrainDisk DrainMachine EnableEncryptionKey ForgetInstance ForkBucket GetBucketUsage

@@ -3,45 +3,111 @@ package io.cyxcloud.s3.policy.core;
 import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes requests against one bucket's policy and ACLs.
+ * Authorizes requests against one bucket's policy and ACLs, and the requester's identity policies.
  *
- * <p>The owner may do anything that the policy does not deny, and the bucket policy cannot stop the
- * owner from reading, changing or deleting it. Other requesters need an allow from the policy or a
- * grant from an ACL, and no deny. A requester's identity policies count like the bucket policy:
- * either can allow and either can deny.
+ * <p>A Deny in any policy binds everyone, but the bucket policy cannot stop root or the bucket's
+ * owner from reading, changing or deleting it. Otherwise root may do anything, and others need one
+ * of these:
+ *
+ * <ul>
+ *   <li>An identity Allow, in the requester's account or where it {@linkplain
+ *       IdentityPolicies#reachesOtherAccount reaches another}.
+ *   <li>A grant to the requester or to everyone, from the bucket policy or an ACL.
+ *   <li>A right of the requester's account, as an owner or by a grant. A member can use such a right
+ *       only with an identity Allow.
+ * </ul>
  *
  * <p>The ACL of an object or upload is evaluated after its lookup. Before that, a request passes if
  * an ACL could allow it.
  *
  * @param policy the bucket policy, or null
- * @param restricted whether a public policy grants nothing to non-owners
+ * @param restricted whether a public policy grants nothing to other accounts
  */
 public record BucketAccess(@Nullable BucketPolicy policy, boolean restricted, BucketAcls acls) {
+    /** The reason for a decision. */
+    public enum Reason {
+        IDENTITY_DENIES(false),
+        POLICY_DENIES(false),
+        ROOT(true),
+        OWNER(true),
+        OWN_LISTING(true),
+        IDENTITY_ALLOWS(true),
+        POLICY_ALLOWS(true),
+        ACL_GRANTS(true),
+        /** An identity Allow matches, but does not reach the bucket's account. */
+        OTHER_ACCOUNT(false),
+        /** The bucket policy allows an action that it cannot grant, or is restricted. */
+        POLICY_CANNOT_GRANT(false),
+        NO_ALLOW(false);
+
+        private final boolean allows;
+
+        Reason(boolean allows) {
+            this.allows = allows;
+        }
+
+        public boolean allows() {
+            return allows;
+        }
+
+        /** Returns whether a statement denies the request explicitly. */
+        public boolean isDeny() {
+            return this == IDENTITY_DENIES || this == POLICY_DENIES;
+        }
+    }
+
+    /** Returns the rules of a bucket without a policy and without ACLs. */
+    public static BucketAccess none(String owner) {
+        return new BucketAccess(null, false, BucketAcls.none(owner));
+    }
+
+    /**
+     * Decides an authenticated request that creates or lists buckets. A listing needs no Allow,
+     * because it shows only the buckets that the requester may use.
+     */
+    public static Reason decideWithoutBucket(PolicyRequest request) {
+        Verdict identity = request.requester().policies().evaluate(request);
+        if (identity == Verdict.DENIED) {
+            return Reason.IDENTITY_DENIES;
+        }
+        if (request.action() == Action.LIST_ALL_MY_BUCKETS) {
+            return Reason.OWN_LISTING;
+        }
+        if (!request.requester().isMember()) {
+            return Reason.OWNER;
+        }
+        return identity == Verdict.ALLOWED ? Reason.IDENTITY_ALLOWS : Reason.NO_ALLOW;
+    }
+
     /**
      * Returns whether all requests are allowed, as far as can be determined before the object
      * lookup.
      *
-     * @param requests the requests of one requester; if empty, checks whether the requester could
-     *     be allowed anything
+     * @param inAccount whether the bucket belongs to the requester's account
+     * @param requests the requests of one requester; if empty, checks whether the bucket's policy
+     *     or ACLs could allow anything
      */
-    public boolean allows(boolean owner, List<PolicyRequest> requests) {
-        for (PolicyRequest request : requests) {
-            // Only an administrator can permit backdating, and not the bucket's owner or policy.
-            if (request.action() == Action.IMPORT_OBJECT
-                    && request.requester().policies().evaluate(request) != Verdict.ALLOWED) {
-                return false;
-            }
-        }
-        if (owner) {
-            return requests.stream().allMatch(this::allowsOwner);
-        }
+    public boolean allows(boolean inAccount, List<PolicyRequest> requests) {
         if (requests.isEmpty()) {
-            return mayAllowOthers() || acls.ownership().aclsEnabled();
+            return mayGrant(inAccount) || acls.ownership().aclsEnabled();
         }
-        return requests.stream().allMatch(this::allowsNonOwner);
+        return requests.stream().allMatch(request -> decide(inAccount, request).allows());
+    }
+
+    /** Decides one request of {@link #allows}. */
+    public Reason decide(boolean inAccount, PolicyRequest request) {
+        Action action = request.action();
+        return decide(
+                inAccount,
+                request,
+                acls.owner(),
+                actsForAccount ->
+                        acls.grants(request.requester(), actsForAccount, action)
+                                || (request.afterLookup() && acls.mayGrantAfterLookup(action)));
     }
 
     /**
@@ -53,57 +119,82 @@ public record BucketAccess(@Nullable BucketPolicy policy, boolean restricted, Bu
      *     grants
      */
     public boolean allowsAfterLookup(
-            boolean owner, PolicyRequest request, @Nullable Acl objectAcl, boolean historical) {
-        if (!BucketAcls.dependsOnObjectAcl(request.action())) {
-            return allows(owner, List.of(request)); // evaluate again with the object's tags
+            boolean inAccount, PolicyRequest request, @Nullable Acl objectAcl, boolean historical) {
+        Action action = request.action();
+        if (!BucketAcls.dependsOnObjectAcl(action)) {
+            return decide(inAccount, request).allows(); // evaluate again with the object's tags
         }
-        Verdict identityVerdict = request.requester().policies().evaluate(request);
-        Verdict verdict = verdict(request);
-        if (identityVerdict == Verdict.DENIED || verdict == Verdict.DENIED) {
-            return false;
-        }
-        if (identityVerdict == Verdict.ALLOWED) {
-            return true;
-        }
-        String objectOwner = acls.ownerOf(objectAcl);
-        if (objectOwner.equals(acls.owner())
-                && (owner || (verdict == Verdict.ALLOWED && mayAllowOthers()))) {
-            return true;
-        }
-        return objectOwner.equals(request.requester().ownerId())
-                || (!historical
-                        && acls.grantsAfterLookup(
-                                request.requester(), request.action(), objectAcl));
+        Predicate<Boolean> aclGrants =
+                actsForAccount ->
+                        !historical
+                                && acls.grantsAfterLookup(
+                                        request.requester(), actsForAccount, action, objectAcl);
+        return decide(inAccount, request, acls.ownerOf(objectAcl), aclGrants).allows();
     }
 
-    private boolean allowsNonOwner(PolicyRequest request) {
-        Verdict identityVerdict = request.requester().policies().evaluate(request);
-        Verdict verdict = verdict(request);
-        if (identityVerdict == Verdict.DENIED || verdict == Verdict.DENIED) {
-            return false;
+    /**
+     * Applies the rules of this class, in order.
+     *
+     * @param resourceOwner the account that owns the bucket, or the object if it has been looked up
+     * @param aclGrants is told whether a grant to the requester's account counts
+     */
+    private Reason decide(
+            boolean inAccount,
+            PolicyRequest request,
+            String resourceOwner,
+            Predicate<Boolean> aclGrants) {
+        Requester requester = request.requester();
+        Action action = request.action();
+        Verdict identity = requester.policies().evaluate(request);
+        boolean actsForAccount = requester.actsForAccount(identity);
+        boolean controlsPolicy = requester.root() || (inAccount && !requester.isMember());
+        Verdict shared =
+                policy == null || (controlsPolicy && action.isOwnerOnly())
+                        ? Verdict.NO_MATCH
+                        : policy.evaluate(request, actsForAccount);
+        if (identity == Verdict.DENIED) {
+            return Reason.IDENTITY_DENIES;
         }
-        if (identityVerdict == Verdict.ALLOWED) {
-            return true;
+        if (shared == Verdict.DENIED) {
+            return Reason.POLICY_DENIES;
         }
-        return !request.action().isOwnerOnly()
-                && ((verdict == Verdict.ALLOWED && mayAllowOthers()) || aclsMayAllow(request));
+        if (requester.root()) {
+            return Reason.ROOT;
+        }
+        // Only an administrator can permit backdating, and not the bucket's owner or policy.
+        if (action == Action.IMPORT_OBJECT && identity != Verdict.ALLOWED) {
+            return shared == Verdict.ALLOWED ? Reason.POLICY_CANNOT_GRANT : Reason.NO_ALLOW;
+        }
+        boolean ofBucketOwner = resourceOwner.equals(acls.owner());
+        if (actsForAccount
+                && (ofBucketOwner ? inAccount : resourceOwner.equals(requester.account()))) {
+            return requester.isMember() ? Reason.IDENTITY_ALLOWS : Reason.OWNER;
+        }
+        if (identity == Verdict.ALLOWED && (inAccount || reachesOtherAccount(request))) {
+            return Reason.IDENTITY_ALLOWS;
+        }
+        if (shared == Verdict.ALLOWED
+                && ofBucketOwner
+                && mayGrant(inAccount)
+                && !action.isOwnerOnly()) {
+            return Reason.POLICY_ALLOWS;
+        }
+        if (aclGrants.test(actsForAccount)) {
+            return Reason.ACL_GRANTS;
+        }
+        if (shared == Verdict.ALLOWED) {
+            return Reason.POLICY_CANNOT_GRANT;
+        }
+        return identity == Verdict.ALLOWED ? Reason.OTHER_ACCOUNT : Reason.NO_ALLOW;
     }
 
-    private boolean aclsMayAllow(PolicyRequest request) {
-        return acls.grants(request.requester(), request.action())
-                || (request.afterLookup() && acls.mayGrantAfterLookup(request.action()));
+    private static boolean reachesOtherAccount(PolicyRequest request) {
+        return request.requester()
+                .policies()
+                .reachesOtherAccount(request.action().text(), request.resource(), request.values());
     }
 
-    private boolean mayAllowOthers() {
-        return policy != null && !(restricted && policy.isPublic());
-    }
-
-    private Verdict verdict(PolicyRequest request) {
-        return policy == null ? Verdict.NO_MATCH : policy.evaluate(request);
-    }
-
-    private boolean allowsOwner(PolicyRequest request) {
-        return request.requester().policies().evaluate(request) != Verdict.DENIED
-                && (request.action().isOwnerOnly() || verdict(request) != Verdict.DENIED);
+    private boolean mayGrant(boolean inAccount) {
+        return policy != null && (inAccount || !(restricted && policy.isPublic()));
     }
 }

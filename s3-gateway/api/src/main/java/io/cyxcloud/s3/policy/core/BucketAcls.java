@@ -30,8 +30,12 @@ public record BucketAcls(String owner, Ownership ownership, Acl acl, boolean pub
                 && acl.grants().stream().anyMatch(grant -> grant.isPublic());
     }
 
-    /** Returns whether the bucket's ACL grants the action to the requester. */
-    boolean grants(Requester requester, Action action) {
+    /**
+     * Returns whether the bucket's ACL grants the action to the requester.
+     *
+     * @param actsForAccount whether a grant to the requester's account counts
+     */
+    boolean grants(Requester requester, boolean actsForAccount, Action action) {
         Permission required =
                 switch (action) {
                     case LIST_BUCKET, LIST_BUCKET_VERSIONS, LIST_BUCKET_MULTIPART_UPLOADS ->
@@ -45,7 +49,7 @@ public record BucketAcls(String owner, Ownership ownership, Acl acl, boolean pub
                 };
         return required != null
                 && ownership.aclsEnabled()
-                && grantsPermission(acl, requester, required);
+                && grantsPermission(acl, requester, actsForAccount, required);
     }
 
     /** Returns whether an object's ACL or ownership could allow the action after the lookup. */
@@ -60,13 +64,14 @@ public record BucketAcls(String owner, Ownership ownership, Acl acl, boolean pub
                 || requiredObjectPermission(action) != null;
     }
 
-    /** Returns whether an object's ACL grants the action to the requester. */
-    boolean grantsAfterLookup(Requester requester, Action action, @Nullable Acl objectAcl) {
+    /** Like {@link #grants}, for an object's ACL. */
+    boolean grantsAfterLookup(
+            Requester requester, boolean actsForAccount, Action action, @Nullable Acl objectAcl) {
         Permission required = requiredObjectPermission(action);
         return required != null
                 && objectAcl != null
                 && ownership.aclsEnabled()
-                && grantsPermission(objectAcl, requester, required);
+                && grantsPermission(objectAcl, requester, actsForAccount, required);
     }
 
     private static @Nullable Permission requiredObjectPermission(Action action) {
@@ -78,12 +83,14 @@ public record BucketAcls(String owner, Ownership ownership, Acl acl, boolean pub
         };
     }
 
-    private boolean grantsPermission(Acl given, Requester requester, Permission required) {
+    private boolean grantsPermission(
+            Acl given, Requester requester, boolean actsForAccount, Permission required) {
         return given.grants().stream()
                 .anyMatch(grant ->
                         grant.permission().covers(required)
                                 && (grant.isPublic()
                                         ? !publicIgnored && requester.isIn(grant.grantee())
-                                        : grant.grantee().equals(requester.ownerId())));
+                                        : actsForAccount
+                                                && grant.grantee().equals(requester.account())));
     }
 }

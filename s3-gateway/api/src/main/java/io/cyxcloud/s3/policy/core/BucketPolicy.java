@@ -1,9 +1,16 @@
 package io.cyxcloud.s3.policy.core;
 
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 
-/** A parsed bucket policy. An explicit deny overrides any allow. */
-public record BucketPolicy(List<Statement> statements) {
+/**
+ * A parsed bucket policy. An explicit deny overrides any allow.
+ *
+ * @param indexKeys the stored {@link Sharing#indexKeys}, which identify the members that the policy
+ *     named when it was set. A grant by name applies to no other member
+ */
+public record BucketPolicy(List<Statement> statements, Set<String> indexKeys) {
     /** The result of evaluating a policy for a request. */
     public enum Verdict {
         ALLOWED,
@@ -17,6 +24,7 @@ public record BucketPolicy(List<Statement> statements) {
 
     public BucketPolicy {
         statements = List.copyOf(statements);
+        indexKeys = Set.copyOf(indexKeys);
     }
 
     /**
@@ -29,8 +37,31 @@ public record BucketPolicy(List<Statement> statements) {
         return BucketPolicyParser.parse(document, bucket);
     }
 
+    /** Returns this policy with the index keys that were stored with it. */
+    public BucketPolicy withIndexKeys(List<String> stored) {
+        return new BucketPolicy(statements, Set.copyOf(stored));
+    }
+
+    /** Evaluates a request. An Allow for an account applies only to its owner. */
     public Verdict evaluate(PolicyRequest request) {
-        return Statement.evaluate(statements, statement -> statement.appliesTo(request));
+        return evaluate(request, false);
+    }
+
+    /** Evaluates a request, for which a member may have the rights of its account. */
+    Verdict evaluate(PolicyRequest request, boolean actsForAccount) {
+        Requester requester = request.requester();
+        boolean heldName =
+                requester.isMember()
+                        && indexKeys.contains(
+                                Sharing.memberKey(Objects.requireNonNull(requester.ownerId())));
+        return Statement.evaluate(
+                statements,
+                statement ->
+                        statement.concerns(requester, actsForAccount, heldName)
+                                && statement.covers(
+                                        request.action().text(),
+                                        request.resource(),
+                                        request.values()));
     }
 
     /** Returns whether any statement grants public access. */

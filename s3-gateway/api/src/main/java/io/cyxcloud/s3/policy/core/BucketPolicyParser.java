@@ -42,7 +42,8 @@ final class BucketPolicyParser {
         BucketPolicyParser parser = new BucketPolicyParser(bucket);
         return new BucketPolicy(
                 PolicyJson.statements(
-                        new String(document, StandardCharsets.UTF_8), parser::statement));
+                        new String(document, StandardCharsets.UTF_8), parser::statement),
+                Set.of());
     }
 
     private Statement statement(JsonNode node, Function<String, Template> templates) {

@@ -78,14 +78,6 @@ public final class BuiltInPolicies {
         return row.id().startsWith(ID_PREFIX);
     }
 
-    /** Returns whether the policy withdraws every user's default right to create buckets. */
-    static boolean restrictsBucketCreation(EntityRow row) {
-        String name = row.entity().name();
-        return isBuiltIn(row)
-                && (name.equals(BuiltInPolicy.Level.READ_ONLY.text())
-                        || name.equals(BuiltInPolicy.Level.DIAGNOSTICS.text()));
-    }
-
     private static EntityRow row(BuiltInPolicy policy) {
         String id = ID_PREFIX + MessageDigests.sha256Hex(policy.name()).substring(0, ID_HASH_CHARS);
         return EntityRow.of(
@@ -94,11 +86,9 @@ public final class BuiltInPolicies {
 
     private static String description(BuiltInPolicy policy) {
         boolean all = policy.bucket().isEmpty();
-        String scope = all ? "all buckets" : "bucket " + policy.bucket();
-        String noCreation = " Creating buckets needs another policy.";
+        String scope = all ? "the account's buckets" : "bucket " + policy.bucket();
         return switch (policy.level()) {
-            case READ_ONLY ->
-                    "List and read the objects of " + scope + "." + (all ? noCreation : "");
+            case READ_ONLY -> "List and read the objects of " + scope + ".";
             case READ_WRITE -> "List, read, write and delete the objects of " + scope + ".";
             case ADMINISTRATOR ->
                     all
@@ -108,7 +98,7 @@ public final class BuiltInPolicies {
                                     + ", including its policy, quota and history.";
             case DIAGNOSTICS ->
                     all
-                            ? "See the health of the cluster." + noCreation
+                            ? "See the health of the cluster."
                             : "See the settings and usage of " + scope + ", but not its objects.";
         };
     }

@@ -2,20 +2,20 @@ package io.cyxcloud.s3.policy.core;
 
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The combined policies of a user or role: inline, attached, and inherited from groups.
  *
  * @param sessionPolicy the session policy, or null. Anything that it does not allow is denied
- * @param restrictsBucketCreation whether creating a bucket is denied unless a statement allows it.
- *     A Deny in a read-only document would also restrict an administrator in a read-only group
  */
 public record IdentityPolicies(
-        List<Statement> statements,
-        @Nullable List<Statement> sessionPolicy,
-        boolean restrictsBucketCreation) {
-    public static final IdentityPolicies NONE = new IdentityPolicies(List.of(), null, false);
+        List<Statement> statements, @Nullable List<Statement> sessionPolicy) {
+    public static final IdentityPolicies NONE = new IdentityPolicies(List.of(), null);
+
+    private static final String ALL_ACCOUNTS =
+            AdminActions.ACCESS_ALL_ACCOUNTS.toLowerCase(Locale.ROOT);
 
     public IdentityPolicies {
         statements = List.copyOf(statements);
@@ -28,8 +28,7 @@ public record IdentityPolicies(
      * @param document the session policy, as returned by {@link #check}
      */
     public IdentityPolicies withSessionPolicy(String document) {
-        return new IdentityPolicies(
-                statements, IdentityPolicyParser.parse(document), restrictsBucketCreation);
+        return new IdentityPolicies(statements, IdentityPolicyParser.parse(document));
     }
 
     /**
@@ -67,12 +66,23 @@ public record IdentityPolicies(
                 && evaluate(sessionPolicy, action, resource, values) != Verdict.ALLOWED) {
             return Verdict.DENIED;
         }
-        Verdict verdict = evaluate(statements, action, resource, values);
-        return verdict == Verdict.NO_MATCH
-                        && restrictsBucketCreation
-                        && action.equals(Action.CREATE_BUCKET.text())
-                ? Verdict.DENIED
-                : verdict;
+        return evaluate(statements, action, resource, values);
+    }
+
+    /**
+     * Returns whether the Allow of a request also holds in another account's bucket. It must name
+     * the bucket literally, unless {@link AdminActions#ACCESS_ALL_ACCOUNTS} is allowed too. A
+     * session policy need not repeat that action, but can deny it.
+     *
+     * @param action the action in lower case
+     */
+    public boolean reachesOtherAccount(String action, String resource, ConditionValues values) {
+        return statements.stream()
+                        .anyMatch(one -> one.allow() && one.coversLiterally(action, resource, values))
+                || (evaluate(statements, ALL_ACCOUNTS, resource, values) == Verdict.ALLOWED
+                        && (sessionPolicy == null
+                                || evaluate(sessionPolicy, ALL_ACCOUNTS, resource, values)
+                                        != Verdict.DENIED));
     }
 
     private static Verdict evaluate(

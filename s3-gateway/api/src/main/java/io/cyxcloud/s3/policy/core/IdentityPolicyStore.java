@@ -77,14 +77,6 @@ public final class IdentityPolicyStore {
         return combine(List.of(), names);
     }
 
-    /**
-     * Like {@link #ofPolicies}. Unlike a user, a federated principal needs an Allow to create a
-     * bucket.
-     */
-    public IdentityPolicies ofFederated(List<String> names) {
-        return new IdentityPolicies(ofPolicies(names).statements(), null, true);
-    }
-
     /** Collects an entity's inline, attached and group policies. */
     private IdentityPolicies of(EntityRow entity) {
         List<InlinePolicy> inline = new ArrayList<>(entity.inline());
@@ -102,12 +94,10 @@ public final class IdentityPolicyStore {
     private IdentityPolicies combine(List<InlinePolicy> inline, List<String> attached) {
         List<Statement> statements = new ArrayList<>();
         inline.forEach(policy -> statements.addAll(parsed.get(policy.document())));
-        List<EntityRow> managed = attached.stream().flatMap(name -> policy(name).stream()).toList();
-        managed.forEach(policy -> statements.addAll(parsed.get(policy.document())));
-        return new IdentityPolicies(
-                statements,
-                null,
-                managed.stream().anyMatch(BuiltInPolicies::restrictsBucketCreation));
+        attached.stream()
+                .flatMap(name -> policy(name).stream())
+                .forEach(policy -> statements.addAll(parsed.get(policy.document())));
+        return new IdentityPolicies(statements, null);
     }
 
     private Optional<EntityRow> policy(String name) {

@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.policy.core;
 
+import io.cyxcloud.events.identity.Entity;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -7,12 +8,27 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The principals of a statement: the wildcard, or users and roles identified by owner id or account
- * id. A name alone is not a valid principal, because names can be reused and ids cannot.
+ * The principals of a statement: the wildcard, accounts, and users or roles.
+ *
+ * <p>A member's ARN does not tell it from an earlier member with the same name. So a Deny binds
+ * whoever has the name, but a grant applies only to the member that had it when the policy was set.
  */
 record Principals(boolean wildcard, List<Named> named) {
-    /** An account or, if a name is present, the user or role with that name in the account. */
-    record Named(String ownerId, @Nullable String userName) {}
+    /**
+     * An account, a member's own id or, if an entity is present, that user or role in the account.
+     */
+    record Named(String ownerId, @Nullable Entity entity) {
+        /** Returns whether this is the requester, its account, or an earlier holder of its name. */
+        private boolean contains(Requester requester) {
+            return isIdOf(requester)
+                    || (AccountId.identifies(ownerId, requester.account())
+                            && (entity == null || entity.equals(requester.entity())));
+        }
+
+        private boolean isIdOf(Requester requester) {
+            return entity == null && AccountId.identifies(ownerId, requester.ownerId());
+        }
+    }
 
     private static final String ID = "([0-9a-f]{64}|[0-9]{12})";
     private static final Pattern ACCOUNT =
@@ -21,7 +37,7 @@ record Principals(boolean wildcard, List<Named> named) {
             Pattern.compile(
                     "arn:aws:iam::"
                             + ID
-                            + ":(?:user|role)/(?:[!-~]{1,510}/)?([A-Za-z0-9+=,.@_-]{1,64})");
+                            + ":(user|role)/(?:[!-~]{1,510}/)?([A-Za-z0-9+=,.@_-]{1,64})");
 
     private static final Pattern SERVICE = Pattern.compile("[a-z0-9.-]{1,100}\\.amazonaws\\.com");
 
@@ -36,7 +52,10 @@ record Principals(boolean wildcard, List<Named> named) {
     static @Nullable Named parse(String text) {
         Matcher user = USER.matcher(text);
         if (user.matches()) {
-            return new Named(user.group(1), user.group(2));
+            String name = user.group(3);
+            return new Named(
+                    user.group(1),
+                    user.group(2).equals("user") ? Entity.user(name) : Entity.role(name));
         }
         Matcher account = ACCOUNT.matcher(text);
         boolean wellFormed = text.startsWith("arn:") == text.endsWith(":root");
@@ -59,12 +78,25 @@ record Principals(boolean wildcard, List<Named> named) {
         return new Named("oidc-provider/" + name.toLowerCase(Locale.ROOT), null);
     }
 
+    /** Returns whether a Deny for these principals binds the requester. */
     boolean contains(Requester requester) {
+        return wildcard || named.stream().anyMatch(principal -> principal.contains(requester));
+    }
+
+    /**
+     * Returns whether a grant to these principals applies to the requester.
+     *
+     * @param actsForAccount whether a grant to the requester's account counts
+     * @param heldName whether the requester, if it is a member, had its name when the policy was set
+     */
+    boolean grantsTo(Requester requester, boolean actsForAccount, boolean heldName) {
+        boolean byName = heldName || !requester.isMember();
         return wildcard
                 || named.stream()
+                        .filter(principal -> principal.contains(requester))
                         .anyMatch(principal ->
-                                AccountId.identifies(principal.ownerId, requester.ownerId())
-                                        && (principal.userName == null
-                                                || principal.userName.equals(requester.name())));
+                                principal.entity == null
+                                        ? actsForAccount || principal.isIdOf(requester)
+                                        : byName);
     }
 }

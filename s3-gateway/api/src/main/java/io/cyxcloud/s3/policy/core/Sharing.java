@@ -9,20 +9,25 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines which buckets of other owners a requester may use, for ListBuckets.
+ * Determines which buckets a requester may use without owning them, for ListBuckets.
  *
- * <p>A bucket is indexed under the accounts that its policy and ACL name, so finding a requester's
- * buckets does not read all policies. Grants to everyone have no index key: they would put every
- * public bucket into every listing.
+ * <p>A bucket is indexed under the accounts and members that its policy and ACL name, so finding a
+ * requester's buckets does not read all policies. Grants to everyone have no index key: they would
+ * put every public bucket into every listing.
  */
 public final class Sharing {
     private static final String ACL = "acl:";
     private static final String ALLOW = "allow:";
     private static final String DENY = "deny:";
+    private static final String MEMBER = "member:";
+
+    /** The 128 bits of a member's id that its index key has room for. */
+    private static final int MEMBER_ID_CHARS = 32;
 
     /** Stands for a statement whose principals are not listed. */
     private static final String ANYONE = "*";
@@ -42,27 +47,55 @@ public final class Sharing {
 
     private Sharing() {}
 
-    /** Returns the index keys of a bucket with this policy, sorted. */
-    public static List<String> indexKeys(BucketPolicy policy) {
+    /**
+     * Returns the index keys of a bucket with this policy, sorted.
+     *
+     * @param members is asked only if the policy grants something to a user or role
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception MalformedPolicy for a grant to a member that
+     *     does not exist
+     */
+    public static List<String> indexKeys(BucketPolicy policy, Supplier<AccountMembers> members) {
+        boolean namesEntities =
+                policy.statements().stream()
+                        .flatMap(statement -> statement.grantees().stream())
+                        .anyMatch(principal -> principal.entity() != null);
+        AccountMembers known = namesEntities ? members.get() : AccountMembers.NONE;
         return policy.statements().stream()
-                .flatMap(Sharing::indexKeys)
+                .flatMap(statement -> indexKeys(statement, known))
                 .distinct()
                 .sorted()
                 .toList();
     }
 
-    private static Stream<String> indexKeys(Statement statement) {
-        String effect = statement.allow() ? ALLOW : DENY;
+    private static Stream<String> indexKeys(Statement statement, AccountMembers members) {
         if (statement.inverted().principal()) {
-            return statement.allow() ? Stream.of() : Stream.of(DENY + ANYONE);
+            return Stream.concat(
+                    Stream.of(DENY + ANYONE),
+                    statement.grantees().stream()
+                            .flatMap(principal -> members.resolve(principal).stream())
+                            .map(Sharing::memberKey));
         }
+        String effect = statement.allow() ? ALLOW : DENY;
         Stream<String> named =
                 statement.principals().named().stream()
-                        .map(Principals.Named::ownerId)
-                        .map(id -> AccountId.isAccountId(id) ? id : AccountId.of(id));
+                        .map(principal ->
+                                statement.allow()
+                                        ? members.resolve(principal)
+                                                .map(Sharing::memberKey)
+                                                .orElse(ALLOW + accountId(principal))
+                                        : DENY + accountId(principal));
         boolean anyone = statement.principals().wildcard() && !statement.isPublic();
-        return Stream.concat(named, anyone ? Stream.of(ANYONE) : Stream.of())
-                .map(id -> effect + id);
+        return Stream.concat(named, anyone ? Stream.of(effect + ANYONE) : Stream.of());
+    }
+
+    private static String accountId(Principals.Named principal) {
+        String id = principal.ownerId();
+        return AccountId.isAccountId(id) ? id : AccountId.of(id);
+    }
+
+    /** Returns the index key of the buckets whose policies grant something to a member's name. */
+    static String memberKey(String id) {
+        return MEMBER + id.substring(0, Math.min(id.length(), MEMBER_ID_CHARS));
     }
 
     /** Returns the index keys of a bucket with this ACL, sorted. */
@@ -75,15 +108,23 @@ public final class Sharing {
                 .toList();
     }
 
-    /** Returns the index keys of the buckets that may grant something to an owner id. */
-    public static List<String> grantKeys(String ownerId) {
-        String account = AccountId.of(ownerId);
-        return List.of(ACL + account, ALLOW + account, ALLOW + ANYONE);
+    /** Returns the index keys of the buckets that may grant something to a requester. */
+    public static List<String> grantKeys(String ownerId, String account) {
+        return Stream.of(
+                        ACL + AccountId.of(account),
+                        ALLOW + AccountId.of(account),
+                        ALLOW + AccountId.of(ownerId),
+                        ALLOW + ANYONE,
+                        memberKey(ownerId))
+                .distinct()
+                .toList();
     }
 
-    /** Returns the index keys of the buckets that may deny something to an owner id. */
-    public static List<String> denyKeys(String ownerId) {
-        return List.of(DENY + AccountId.of(ownerId), DENY + ANYONE);
+    /** Returns the index keys of the buckets that may deny something to a requester. */
+    public static List<String> denyKeys(String ownerId, String account) {
+        return Stream.of(DENY + AccountId.of(account), DENY + AccountId.of(ownerId), DENY + ANYONE)
+                .distinct()
+                .toList();
     }
 
     /**
@@ -132,6 +173,7 @@ public final class Sharing {
             BucketAccess access, String bucket, Requester requester, ConditionValues values) {
         ConditionValues any = new AnyRequest(values);
         String arn = PolicyRequest.arn(bucket);
+        boolean inAccount = access.acls().owner().equals(requester.account());
         Set<String> keys = sampleKeys(access, requester, any);
         return USES.stream()
                 .anyMatch(action ->
@@ -140,7 +182,7 @@ public final class Sharing {
                                         : Stream.of(arn))
                                 .map(resource ->
                                         new PolicyRequest(requester, action, resource, any))
-                                .anyMatch(request -> access.allows(false, List.of(request))));
+                                .anyMatch(request -> access.allows(inAccount, List.of(request))));
     }
 
     /** A pattern matches its own text, so the key part of a resource is a key that it covers. */

@@ -40,9 +40,22 @@ public record Statement(
         return allowed ? Verdict.ALLOWED : Verdict.NO_MATCH;
     }
 
-    boolean appliesTo(PolicyRequest request) {
-        return principals.contains(request.requester()) != inverted.principal
-                && covers(request.action().text(), request.resource(), request.values());
+    /**
+     * Returns whether the statement's principals include the requester. The exemption from a Deny
+     * is a grant, which an account does not pass on. {@link Principals#grantsTo} has the parameters.
+     */
+    boolean concerns(Requester requester, boolean actsForAccount, boolean heldName) {
+        if (inverted.principal) {
+            return !principals.grantsTo(requester, false, heldName);
+        }
+        return allow
+                ? principals.grantsTo(requester, actsForAccount, heldName)
+                : principals.contains(requester);
+    }
+
+    /** Returns the principals that the statement allows something, or exempts from a Deny. */
+    List<Principals.Named> grantees() {
+        return allow || inverted.principal ? principals.named() : List.of();
     }
 
     /**
@@ -79,6 +92,18 @@ public record Statement(
                                     named.pattern().startsWith(service) && named.matches(action));
         }
         return actions.stream().anyMatch(pattern -> pattern.matches(action)) != inverted.action;
+    }
+
+    /** Like {@link #covers}, for a resource whose bucket name has no wildcard and no variable. */
+    boolean coversLiterally(String action, String resource, ConditionValues values) {
+        String bucketArn = resource.split("/", 2)[0];
+        List<Template> literal =
+                resources.stream()
+                        .filter(one -> one.widest().pattern().split("/", 2)[0].equals(bucketArn))
+                        .toList();
+        return !inverted.resource
+                && new Statement(allow, principals, actions, literal, conditions, inverted)
+                        .covers(action, resource, values);
     }
 
     /** Returns whether the statement grants public access. */

@@ -41,16 +41,34 @@ public record TrustPolicy(List<Statement> statements) {
         return PolicyJson.compact(document);
     }
 
+    /** Throws MalformedPolicy if the policy trusts a member that does not exist. */
+    public void requireMembers(AccountMembers members) {
+        for (Statement statement : statements) {
+            for (Principals.Named principal : statement.grantees()) {
+                var _ = members.resolve(principal);
+            }
+        }
+    }
+
     /**
-     * Returns whether the requester may assume the role.
+     * Returns whether the requester may assume the role. Trust in an account extends to the members
+     * whose identity policies allow the action on the role.
      *
      * @param action the STS action in lower case
+     * @param heldName whether the requester had its name when the policy was set
      */
-    public boolean trusts(String action, Requester requester, ConditionValues values) {
+    public boolean trusts(
+            String action,
+            String roleArn,
+            Requester requester,
+            boolean heldName,
+            ConditionValues values) {
+        boolean actsForAccount =
+                requester.actsForAccount(requester.policies().evaluate(action, roleArn, values));
         return Statement.evaluate(
                         statements,
                         statement ->
-                                statement.principals().contains(requester)
+                                statement.concerns(requester, actsForAccount, heldName)
                                         && statement.covers(action, "", values))
                 == Verdict.ALLOWED;
     }

@@ -29,7 +29,7 @@ class AccessKeysTest {
 
     @BeforeEach
     void aliceHasAKey() {
-        keys.apply(new UserCreated(COMMAND, "alice", "Alice A.", "owner-1", 1));
+        keys.apply(new UserCreated(COMMAND, "alice", "Alice A.", "owner-1", true, 1));
         keys.apply(new AccessKeyCreated(COMMAND, "alice", "owner-1", "KEY1", SECRET, 2));
     }
 

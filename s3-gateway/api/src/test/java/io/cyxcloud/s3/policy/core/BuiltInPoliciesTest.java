@@ -29,12 +29,12 @@ class BuiltInPoliciesTest {
                     """
                     read-only                   | s3:getobject          | photos/k  | ALLOWED
                     read-only                   | s3:putobject          | photos/k  | NO_MATCH
-                    read-only                   | s3:createbucket       | photos    | DENIED
-                    diagnostics                 | s3:createbucket       | photos    | DENIED
+                    read-only                   | s3:createbucket       | photos    | NO_MATCH
+                    diagnostics                 | s3:createbucket       | photos    | NO_MATCH
                     diagnostics                 | s3:listbucket         | photos    | NO_MATCH
                     read-only administrator     | s3:createbucket       | photos    | ALLOWED
                     read-only read-write:photos | s3:createbucket       | photos    | ALLOWED
-                    read-only read-write:photos | s3:createbucket       | other     | DENIED
+                    read-only read-write:photos | s3:createbucket       | other     | NO_MATCH
                     read-only:photos            | s3:createbucket       | other     | NO_MATCH
                     read-write                  | s3:deleteobject       | photos/k  | ALLOWED
                     read-write:photos           | s3:putobject          | photos/k  | ALLOWED
@@ -110,6 +110,6 @@ class BuiltInPoliciesTest {
                         EntityRow.of(Entity.policy("office"), "ab".repeat(32), "", document, 1),
                         1));
         assertThat(verdict("read-only office", "s3:createbucket", BUCKET))
-                .isEqualTo(Verdict.DENIED);
+                .isEqualTo(Verdict.NO_MATCH);
     }
 }

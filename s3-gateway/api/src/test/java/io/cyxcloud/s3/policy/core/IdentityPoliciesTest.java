@@ -81,7 +81,8 @@ class IdentityPoliciesTest {
 
     private PolicyRequest request(Action action, String resource) {
         return new PolicyRequest(
-                new Requester(BOB, "bob", "", store.ofUser("bob"), EntityLabels.NONE, 0),
+                new Requester(
+                        BOB, BOB, "bob", "", store.ofUser("bob"), EntityLabels.NONE, 0, false),
                 action,
                 PolicyRequest.arn(resource),
                 (key, _) ->
@@ -109,10 +110,12 @@ class IdentityPoliciesTest {
     }
 
     private boolean isBobAllowed(List<String> cells) {
+        Action action = Action.valueOf(cells.get(3));
+        String resource = PolicyRequest.arn(action.onObject() ? "b/*" : "b");
         setBobPolicies(
                 cells.get(1).isEmpty()
                         ? new String[0]
-                        : new String[] {document(cells.get(1), "s3:*", "*")});
+                        : new String[] {document(cells.get(1), "s3:*", resource)});
         BucketPolicy policy =
                 cells.get(2).isEmpty()
                         ? null
@@ -121,7 +124,6 @@ class IdentityPoliciesTest {
                                         .replace("\"Action\"", "\"Principal\":\"*\",\"Action\"")
                                         .getBytes(StandardCharsets.UTF_8),
                                 "b");
-        Action action = Action.valueOf(cells.get(3));
         return new BucketAccess(policy, false, BucketAcls.none("owner"))
                 .allows(
                         cells.get(0).equals("bob's"),

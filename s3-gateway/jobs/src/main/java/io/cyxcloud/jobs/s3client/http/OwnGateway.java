@@ -3,11 +3,12 @@ package io.cyxcloud.jobs.s3client.http;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.sections.ConsoleSection;
 import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.s3.auth.RequestAuthorizer;
 import io.cyxcloud.s3.auth.core.RequestSigner;
 import java.net.URI;
 import java.nio.file.Path;
 
-/** Connects background work to this cluster's S3 endpoint. */
+/** Connects background work to this cluster's S3 endpoint. No bucket policy binds it. */
 public final class OwnGateway {
     private OwnGateway() {}
 
@@ -26,6 +27,7 @@ public final class OwnGateway {
                 endpoint,
                 new RequestSigner(
                         root.accessKey(), root.secret(), null, config.gateway().region(), "s3"),
-                certificate.isEmpty() ? null : Path.of(certificate));
+                certificate.isEmpty() ? null : Path.of(certificate))
+                .sending(RequestAuthorizer.INTERNAL_HEADER, "true");
     }
 }
