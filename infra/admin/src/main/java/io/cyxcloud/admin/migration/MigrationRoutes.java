@@ -33,8 +33,10 @@ import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.bucket.HeadBucket;
 import io.cyxcloud.s3.cache.BucketCache;
+import io.cyxcloud.s3.policy.core.AccountId;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.s3.request.ReadThrough;
 import java.io.IOException;
@@ -120,10 +122,20 @@ public final class MigrationRoutes {
         }
     }
 
+    /** Otherwise a tenant could create a bucket with the source's name, and read the copy. */
+    private static void requireRootsBucket(BucketRow row) {
+        if (!row.owner().equals(RootCredentials.OWNER_ID)) {
+            throw AdminException.conflict(
+                    "the bucket %s belongs to another account (%s), which could read the migrated data. Delete that bucket first"
+                            .formatted(row.name(), AccountId.of(row.owner())));
+        }
+    }
+
     private JobApi.Job start(Caller caller, MigrationApi.StartRequest request)
             throws IOException, InterruptedException {
         String bucket = request.bucket();
         admit(caller, request.source(), bucket);
+        cluster.metadata().bucket(bucket).ifPresent(MigrationRoutes::requireRootsBucket);
         RunMode mode = Objects.requireNonNullElse(request.mode(), RunMode.COPY);
         if (mode != RunMode.COPY) {
             var _ = BucketRoutes.require(cluster.metadata(), bucket);
@@ -144,6 +156,7 @@ public final class MigrationRoutes {
             prepareReadThrough(request);
         }
         BucketRow row = BucketRoutes.require(store.metadata(), bucket);
+        requireRootsBucket(row); // It may have been created meanwhile.
         JobSecrets secrets = cluster.jobSecrets();
         var plan = new Migration.Plan(request.source().endpoint(), mode, request.delete());
         String description =
@@ -304,6 +317,7 @@ public final class MigrationRoutes {
             throws IOException, InterruptedException {
         Metadata metadata = cluster.metadata();
         admit(caller, request.source(), request.bucket());
+        metadata.bucket(request.bucket()).ifPresent(MigrationRoutes::requireRootsBucket);
         String description =
                 "%s %s against %s"
                         .formatted(

@@ -21,6 +21,7 @@ import io.cyxcloud.jobs.migration.Migration;
 import io.cyxcloud.jobs.replication.ReplicationTarget;
 import io.cyxcloud.jobs.replication.Scope;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
+import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.s3.bucket.HeadBucket;
@@ -105,6 +106,9 @@ public final class ReplicationRoutes {
             if (bucket.bucket().toString().equals(id)) {
                 throw AdminException.invalid("a bucket cannot be its own target");
             }
+            if (id != null) {
+                requireKeysAccount(remote, name);
+            }
             if (!remote.isVersioningEnabled()) {
                 throw AdminException.conflict("enable versioning on " + name + " first");
             }
@@ -117,6 +121,19 @@ public final class ReplicationRoutes {
             throw AdminException.conflict(
                     "the console cannot read %s: %s. Check the endpoint, the region and the key pair"
                             .formatted(name, e.getMessage()));
+        }
+    }
+
+    private static void requireKeysAccount(RemoteBucket remote, String name) throws IOException {
+        remote.confineToRootsAccount();
+        try {
+            var _ = remote.client().call(remote.request("HEAD", ""));
+        } catch (RejectedRequestException e) {
+            if (e.status() != 403) {
+                throw e;
+            }
+            throw AdminException.conflict(
+                    name + " belongs to another account. Use a key of that account");
         }
     }
 

@@ -6,11 +6,13 @@ import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.placement.listing.core.Listing;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.HttpDate;
 import io.cyxcloud.s3.protocol.core.Preconditions;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.XmlElement;
+import io.cyxcloud.s3.request.S3Call;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
@@ -45,6 +47,27 @@ public record RemoteBucket(RawS3Client client, String name, boolean versioned, b
     public static RemoteBucket inspect(RawS3Client client, String name) throws IOException {
         RemoteBucket plain = current(client, name);
         return new RemoteBucket(client, name, !plain.versioning().isEmpty(), plain.hasObjectLock());
+    }
+
+    /**
+     * Confines the client of a CyxCloud cluster to the buckets of root's account, if its key belongs
+     * to that account. Such a key could otherwise write to a bucket that a tenant has created under
+     * the expected name.
+     */
+    public void confineToRootsAccount() throws IOException {
+        XmlElement owner;
+        try {
+            S3Request list = S3Request.of("GET", "", "").with("max-buckets", "1");
+            owner = client.readXml(list).child("Owner");
+        } catch (RejectedRequestException e) {
+            if (e.status() != 403) {
+                throw e;
+            }
+            return; // Root can always list.
+        }
+        if (owner != null && RootCredentials.OWNER_ID.equals(owner.childText("ID"))) {
+            var _ = client.sending(S3Call.EXPECTED_OWNER, RootCredentials.OWNER_ID);
+        }
     }
 
     public boolean isVersioningEnabled() throws IOException {

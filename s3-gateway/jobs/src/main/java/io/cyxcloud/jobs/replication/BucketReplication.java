@@ -61,6 +61,7 @@ public final class BucketReplication implements JobWork {
     private final KeysInFlight keys = new KeysInFlight();
     private volatile Scan scan;
     private boolean wasFailing;
+    private boolean isConfined;
 
     private volatile String problem;
     private volatile Trouble trouble;
@@ -202,6 +203,10 @@ public final class BucketReplication implements JobWork {
                     "the rules name the destination "
                             + parsed.bucket()
                             + ", which is not the target");
+        }
+        if (target.keepsIds() && !isConfined) {
+            RemoteBucket.current(remote, target.bucket()).confineToRootsAccount();
+            isConfined = true;
         }
         return !applied.replicated()
                 ? null
