@@ -113,6 +113,15 @@ public final class S3Permissions {
         return authorizer.allows(bucket, List.of(new RequiredPermission(action, key, null, false)));
     }
 
+    /** Returns whether a Deny covers deleting a key, or a version of it. */
+    public boolean deniesDeletion(String key, @Nullable String version) {
+        return authorizer.isDenied(
+                bucket,
+                List.of(
+                        RequiredPermission.onObject(Action.DELETE_OBJECT, key, null),
+                        RequiredPermission.onObject(Action.DELETE_OBJECT_VERSION, key, version)));
+    }
+
     /** Returns whether the current keys with a prefix may be listed. */
     public boolean mayList(String prefix) {
         return authorizer.allows(bucket, List.of(RequiredPermission.forListing(prefix)));

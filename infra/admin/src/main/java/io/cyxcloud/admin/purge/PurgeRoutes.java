@@ -69,6 +69,11 @@ public final class PurgeRoutes {
             throws IOException, InterruptedException {
         VersionName version = BucketRoutes.version(request.versionId());
         S3Permissions permissions = S3Permissions.of(cluster, caller, request.bucket());
+        if (permissions.deniesDeletion(request.key(), request.versionId())) {
+            throw caller.denial(
+                    "s3:DeleteObject and s3:DeleteObjectVersion",
+                    BucketRoutes.objectArn(request.bucket(), request.key()));
+        }
         if (request.bypassGovernance()
                 && caller.origin() != Caller.Origin.CERTIFICATE
                 && !permissions.allows(Action.BYPASS_GOVERNANCE_RETENTION, request.key())) {
