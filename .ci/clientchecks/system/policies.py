@@ -22,6 +22,7 @@ from clientchecks.system.stores import ROOT, SECRET, eventually
 USERS, PUBLIC_BUCKETS, REQUESTS_PER_CALLER = (120, 8, 45) if LONG else (12, 1, 22)
 DECISIONS_MIN = 5000 if LONG else 300
 BUCKETS = ["pol-a", "pol-logs"]
+TENANT = "pol-last"  # a user and its bucket, which no imported policy may reach
 ARN = "arn:aws:s3:::"
 HOME = "home"  # stands for the caller's name in a key
 TAGS = {"k": "team=red", "dir/k": "team=blue", "dir/": "", "x-logs": "", f"{HOME}/k": "team=red"}
@@ -33,7 +34,7 @@ OBJECT_ACTIONS = """* Get* Put* *Object *Object* *Tagging GetObject* GetObjectVe
     AbortMultipartUpload ListMultipartUploadParts GetObjectRetention GetObjectLegalHold""".split()
 BUCKET_ACTIONS = """ListBucket ListBucket ListBucket* ListBucketVersions ListBucketMultipartUploads GetBucket*
     PutBucket* *BucketPolicy GetBucketPolicy PutBucketPolicy GetBucketLocation PutBucketTagging PutBucketVersioning
-    DeleteBucket *Configuration HeadBucket""".split()
+    CreateBucket DeleteBucket ListAllMyBuckets *Configuration HeadBucket""".split()
 RESOURCES = """* * */* pol-* pol-*/* *-logs *-logs/* pol-? pol-a? pol-a* pol-*/dir/* B B B/ B/* B/* B/* B/dir/* B/dir
     B/k B/? B/*k B/${aws:username}/* B/${aws:userid}/* B/${jwt:sub}/*""".split()
 PUBLIC_RESOURCES = "B* B/* B/* B/dir/* B/dir B/k B/*k".split()
@@ -89,6 +90,7 @@ TAG_CONDITION = "s3:(Existing|Request)ObjectTag"
 COPY_ACTIONS = "CopyObject PutObject GetObject GetObjectTagging PutObjectTagging"
 BUCKET_REQUESTS = [
     Request("HEAD ", "ListBucket"),
+    Request("PUT ", "CreateBucket"),  # The bucket exists, but both stores authorize first.
     Request("DELETE ", "DeleteBucket"),
     *(Request(f"GET ?{query}", "ListBucket") for query in ("list-type=2", "prefix=dir%2F", "max-keys=5&prefix=")),
     Request(f"GET ?prefix={HOME}%2F", "ListBucket"),
@@ -256,6 +258,9 @@ class PolicyComparison:
             self.await_import()
             actual = self.decisions(self.target, cases)
             self.compare(cases, expected.result(), actual, lost_actions(report))
+        for caller in callers:
+            if caller.key:
+                self.compare_listings(caller)
 
     def create_buckets(self):
         """Returns the policies of the buckets that have one."""
@@ -306,7 +311,8 @@ class PolicyComparison:
             on_object = self.chance.random() < 0.65
             requests = OBJECT_REQUESTS if on_object else BUCKET_REQUESTS
             usable = [one for one in requests if not (one.skip_with and re.search(one.skip_with, caller.text))]
-            request = self.chance.choice(usable)
+            # As on AWS, no policy lets an anonymous caller create a bucket.
+            request = self.chance.choice([one for one in usable if caller.key or one.actions != "CreateBucket"])
             # MinIO has no versions of a key that ends with a slash.
             keys = [key for key in TAGS if key != "dir/" or "=" not in request.line]
             headers = request.headers | self.chance.choice([{}, {"Referer": "site"}])
@@ -315,14 +321,25 @@ class PolicyComparison:
 
     def await_import(self):
         """Identity changes reach the gateway in order, so a newer key works only after the import."""
-        self.target.admin("users/create", name="pol-last")
-        self.target.admin("access-keys/create", name="pol-last", accessKey="pol-last", secret=SECRET)
+        self.target.admin("users/create", name=TENANT, tenant=True)
+        self.target.admin("access-keys/create", name=TENANT, accessKey=TENANT, secret=SECRET)
         side = Side(self.target)
-        eventually(lambda: require("InvalidAccessKeyId" not in side.send("pol-last", "GET", "/")[1], "unknown key"))
+        eventually(lambda: require(side.send(TENANT, "PUT", f"/{TENANT}")[0].status == 200, "unknown key"))
 
     def decisions(self, store, cases):
         side = Side(store)
         return [side.allows(*case) for case in cases]
+
+    def compare_listings(self, caller):
+        """ListBuckets shows what a user may use, as the report says. That must include what it lists in both stores."""
+        source, target = Side(self.source), Side(self.target)
+        (_, there), (response, here) = source.send(caller.key, "GET", "/"), target.send(caller.key, "GET", "/")
+        for bucket in BUCKETS:
+            name = f"<Name>{bucket}</Name>"
+            if response.status == 200 and name in there and name not in here:
+                status = target.send(caller.key, "GET", f"/{bucket}?prefix=")[0].status
+                require(status == 403, f"seed {self.seed}: {caller.key} is not shown {bucket}: {caller.text}")
+        require(TENANT not in here, f"seed {self.seed}: {caller.key} is shown a tenant's bucket: {caller.text}")
 
     def compare(self, cases, expected, actual, lost):
         counts, wrong = collections.Counter(), []
