@@ -7,9 +7,16 @@ import io.cyxcloud.admin.HttpAdminClient;
 import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.bucket.BucketApi;
 import io.cyxcloud.admin.identity.PolicyApi;
 import io.cyxcloud.admin.identity.UserApi;
+import io.cyxcloud.admin.migration.MigrationApi;
+import io.cyxcloud.admin.purge.PurgeApi;
+import io.cyxcloud.admin.replication.ReplicationApi;
 import io.cyxcloud.events.identity.EntityKind;
+import io.cyxcloud.jobs.migration.RemoteStore;
+import io.cyxcloud.jobs.s3client.http.RawS3Client;
+import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.s3.auth.core.RequestSigner;
 import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.SharedCluster;
@@ -132,6 +139,87 @@ class IdentityApiIT {
             assertThat(admin.call(UserApi.GET, new UserApi.Name("api-team-plain")).keys()).isNull();
             assertThat(admin.call(UserApi.LIST_OWN_KEYS, None.VALUE).keys()).hasSize(1);
         }
+    }
+
+    @Test
+    void aMemberHasOnlyWhatWasGrantedAndADenyBindsRoot(S3AsyncClient s3) throws Exception {
+        String bucket = "api-limited";
+        s3.createBucket(b -> b.bucket(bucket)).join();
+        try (AdminClient root = root();
+                AdminClient _ = user(root, "api-member", "read-write:" + bucket);
+                RawS3Client member = store("api-member", SECRET).open()) {
+            awaitSuccess(member, S3Request.of("PUT", bucket, "k"));
+            for (S3Request request :
+                    List.of(
+                            S3Request.of("PUT", "api-another", ""),
+                            S3Request.of("PUT", bucket, "").with("policy", ""))) {
+                assertThatThrownBy(() -> member.call(request)).hasMessageContaining("AccessDenied");
+            }
+            var quota = new UserApi.QuotaChange("api-member", new UserApi.UserQuota(1, 0, 0));
+            assertStatus(400, () -> root.call(UserApi.SET_QUOTA, quota));
+
+            String deny =
+                    "{\"Statement\":{\"Effect\":\"Deny\",\"Principal\":\"*\",\"Action\":\"s3:DeleteObject\",\"Resource\":\"arn:aws:s3:::api-limited/*\"}}";
+            s3.putBucketPolicy(b -> b.bucket(bucket).policy(deny)).join();
+            assertThatThrownBy(() -> s3.deleteObject(b -> b.bucket(bucket).key("k")).join())
+                    .hasMessageContaining("403");
+            var purge = new PurgeApi.Request(bucket, "k", null, null, false, false);
+            assertStatus(403, () -> root.call(PurgeApi.OBJECT, purge));
+            s3.deleteBucketPolicy(b -> b.bucket(bucket)).join();
+            s3.deleteObject(b -> b.bucket(bucket).key("k")).join();
+        }
+    }
+
+    @Test
+    void neitherACopyNorAWildcardReachesATenantsBucket(S3AsyncClient s3) throws Exception {
+        String name = "api-tenant";
+        try (AdminClient root = root();
+                AdminClient outsider = user(root, "api-outsider", "read-write");
+                RawS3Client outsiders = store("api-outsider", SECRET).open();
+                RawS3Client tenant = store(name, SECRET).open()) {
+            String quotas =
+                    "{\"Statement\":{\"Effect\":\"Allow\",\"Action\":[\"admin:SetBucketQuota\",\"iam:CreateUser\"],\"Resource\":\"*\"}}";
+            var _ = root.call(USERS.put(), new PolicyApi.Inline("api-outsider", "p", quotas));
+            var _ = root.call(UserApi.CREATE, new UserApi.NewUser(name, null, true));
+            var _ = root.call(UserApi.CREATE_KEY, new UserApi.NewKey(name, name, SECRET));
+            awaitSuccess(tenant, S3Request.of("PUT", name, ""));
+
+            assertThatThrownBy(() -> outsiders.call(S3Request.of("PUT", name, "k")))
+                    .hasMessageContaining("AccessDenied");
+            var another = new UserApi.NewUser("api-own", null, true);
+            Awaitility.await()
+                    .atMost(PROPAGATION_TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThatThrownBy(() -> outsider.call(UserApi.CREATE, another))
+                                    .hasMessageContaining("admin:CreateTenant"));
+            var quota = new BucketApi.QuotaRequest(name, 1L, 1L);
+            assertStatus(403, () -> outsider.call(BucketApi.SET_QUOTA, quota));
+            RemoteStore source = store(cluster.root().accessKey(), cluster.root().secret());
+            for (boolean readThrough : List.of(false, true)) {
+                var start = new MigrationApi.StartRequest(source, name, false, 0, readThrough, null);
+                assertThatThrownBy(() -> root.call(MigrationApi.START, start))
+                        .hasMessageContaining("belongs to another account");
+            }
+            s3.createBucket(b -> b.bucket("api-source")).join();
+            s3.putBucketVersioning(
+                            b -> b.bucket("api-source").versioningConfiguration(v -> v.status("Enabled")))
+                    .join();
+            var target = new ReplicationApi.AddTarget("api-source", source, name, false);
+            assertThatThrownBy(() -> root.call(ReplicationApi.ADD, target))
+                    .hasMessageContaining("belongs to another account");
+        }
+    }
+
+    private RemoteStore store(String accessKey, String secret) {
+        return new RemoteStore(
+                cluster.endpoint().toString(), "us-east-1", accessKey, secret, null, null);
+    }
+
+    private static void awaitSuccess(RawS3Client client, S3Request request) {
+        Awaitility.await()
+                .atMost(PROPAGATION_TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> client.call(request) != null);
     }
 
     private static PolicyApi.AccessResult check(AdminClient root, String action) throws Exception {
