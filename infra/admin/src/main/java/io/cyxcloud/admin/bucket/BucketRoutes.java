@@ -41,7 +41,12 @@ public final class BucketRoutes {
                 new Route<>(
                         BucketApi.LAYOUT,
                         request -> objectArn(request.bucket(), request.key()),
-                        (_, request) -> layout(cluster.metadata(), request)));
+                        (caller, request) -> {
+                            S3Permissions.of(cluster, caller, request.bucket())
+                                    .requireReadNotDenied(
+                                            request.key(), version(request.version()));
+                            return layout(cluster.metadata(), request);
+                        }));
     }
 
     /** Returns a bucket's current row, or throws {@link AdminException}. */

@@ -5,8 +5,12 @@ import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.BucketState;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.s3.auth.AuthorizedBucket;
 import io.cyxcloud.s3.auth.BucketAccessCache;
@@ -17,6 +21,7 @@ import io.cyxcloud.s3.auth.core.PayloadMode;
 import io.cyxcloud.s3.auth.core.SigningMethod;
 import io.cyxcloud.s3.encryption.BodyEncryption;
 import io.cyxcloud.s3.policy.core.Action;
+import io.cyxcloud.s3.policy.core.PolicyRequest;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.protocol.core.RequestHead;
@@ -25,9 +30,13 @@ import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.UriCodec;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class S3Permissions {
+    private final Caller caller;
     private final RequestAuthorizer authorizer;
     private final Metadata metadata;
     private final BucketRow bucket;
@@ -52,6 +62,7 @@ public final class S3Permissions {
             BucketRow bucket) {
         this.metadata = metadata.pinnedTo(bucket);
         this.bucket = bucket;
+        this.caller = caller;
         this.current =
                 () ->
                         new S3Permissions(
@@ -99,6 +110,24 @@ public final class S3Permissions {
                 bucket);
     }
 
+    /** Returns the permissions in a bucket that is about to be created, and has no policy yet. */
+    public static S3Permissions inNewBucket(
+            AdminCluster cluster, Caller caller, String name, String owner, String location)
+            throws IOException, InterruptedException {
+        UUID id = UUID.randomUUID();
+        return of(
+                cluster,
+                caller,
+                new BucketRow(
+                        name,
+                        new BucketId(id),
+                        owner,
+                        location,
+                        caller.nowMs(),
+                        new BucketState.BucketActive(),
+                        new CommandId(id)));
+    }
+
     /** Returns the permissions under the caller's and the bucket's current policies. */
     public S3Permissions refreshed() {
         return current.get();
@@ -113,6 +142,59 @@ public final class S3Permissions {
         return authorizer.allows(bucket, List.of(new RequiredPermission(action, key, null, false)));
     }
 
+    /** Throws {@link AdminException} unless all permissions are allowed. */
+    public void require(List<RequiredPermission> required) {
+        require(required, one -> authorizer.allows(bucket, one));
+    }
+
+    /** Throws {@link AdminException} if a Deny applies. An admin action needs no further Allow. */
+    public void requireNotDenied(List<RequiredPermission> required) {
+        require(required, one -> !authorizer.isDenied(bucket, one));
+    }
+
+    /** Throws {@link AdminException} unless {@link RequestAuthorizer#mayDelegate} holds. */
+    public void requireDelegable(List<RequiredPermission> required) {
+        require(required, one -> authorizer.mayDelegate(bucket, one));
+    }
+
+    /**
+     * Throws {@link AdminException} if a Deny covers reading a key, for a report that has its
+     * metadata. The tags of the current version count, and those of the named one.
+     */
+    public void requireReadNotDenied(String key, @Nullable VersionName version) {
+        String id = version == null ? null : version.text();
+        for (VersionName name : new LinkedHashSet<>(Arrays.asList(null, version))) {
+            ObjectRow row = metadata.find(bucket.bucket(), key, name).row();
+            Map<String, String> tags = row == null ? Map.of() : row.version().attributes().tags();
+            requireNotDenied(
+                    Stream.of(
+                                    RequiredPermission.onObject(Action.GET_OBJECT, key, null),
+                                    RequiredPermission.onObject(Action.GET_OBJECT_VERSION, key, id))
+                            .map(one -> one.withTags(tags))
+                            .toList());
+        }
+    }
+
+    private void require(
+            List<RequiredPermission> required, Predicate<List<RequiredPermission>> passes) {
+        for (RequiredPermission one : required) {
+            if (!passes.test(List.of(one))) {
+                String arn =
+                        one.key() == null
+                                ? PolicyRequest.arn(bucket.name())
+                                : BucketRoutes.objectArn(bucket.name(), one.key());
+                throw caller.denial(
+                        one.action().policyName(),
+                        one.isOnEveryKey() ? "every key in " + arn + "*" : arn);
+            }
+        }
+    }
+
+    /** Returns whether objects can have owners and grants of their own. */
+    public boolean hasAcls() {
+        return authorizer.acls(bucket).ownership().aclsEnabled();
+    }
+
     /** Returns whether the current keys with a prefix may be listed. */
     public boolean mayList(String prefix) {
         return authorizer.allows(bucket, List.of(RequiredPermission.forListing(prefix)));
@@ -125,9 +207,7 @@ public final class S3Permissions {
         return authorizer.allows(
                 bucket,
                 Stream.of(Action.LIST_BUCKET, Action.LIST_BUCKET_VERSIONS, Action.LIST_BUCKET_AS_OF)
-                        .map(action ->
-                                new RequiredPermission(
-                                        action, null, null, false, false, prefix, null, null))
+                        .map(action -> RequiredPermission.forListing(action, prefix))
                         .toList());
     }
 

@@ -6,6 +6,7 @@ import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.api.Documents;
 import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.admin.bucket.BucketRoutes;
+import io.cyxcloud.admin.bucket.S3Permissions;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.admin.job.JobRoutes;
 import io.cyxcloud.admin.job.Jobs;
@@ -33,8 +34,11 @@ import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.bucket.HeadBucket;
 import io.cyxcloud.s3.cache.BucketCache;
+import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.s3.request.ReadThrough;
 import java.io.IOException;
@@ -111,8 +115,23 @@ public final class MigrationRoutes {
     }
 
     /** The run acts as root, so the caller must be trusted with all of the bucket's objects. */
-    private static void admit(Caller caller, RemoteStore source, String bucket) {
+    private void admit(Caller caller, RemoteStore source, String bucket)
+            throws IOException, InterruptedException {
         caller.require("cyx:ImportObject", BucketRoutes.objectArn(bucket, "*"));
+        BucketRow row = cluster.metadata().bucket(bucket).orElse(null);
+        S3Permissions permissions =
+                row == null
+                        ? S3Permissions.inNewBucket(
+                                cluster, caller, bucket, RootCredentials.OWNER_ID, "")
+                        : S3Permissions.of(cluster, caller, row);
+        permissions.requireDelegable(
+                RequiredPermission.onEveryKey(
+                        "",
+                        Action.IMPORT_OBJECT,
+                        Action.GET_OBJECT,
+                        Action.PUT_OBJECT,
+                        Action.DELETE_OBJECT,
+                        Action.DELETE_OBJECT_VERSION));
         try (RawS3Client client = source.open()) {
             BucketMigration.probe(client, bucket);
         } catch (IOException e) {

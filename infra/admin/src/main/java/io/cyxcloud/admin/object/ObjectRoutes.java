@@ -5,6 +5,7 @@ import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.admin.bucket.BucketRoutes;
+import io.cyxcloud.admin.bucket.S3Permissions;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.admin.job.Jobs;
 import io.cyxcloud.events.chunk.ChunkLocation;
@@ -38,7 +39,7 @@ public final class ObjectRoutes {
                 new Route<>(
                         ObjectApi.SHOW,
                         request -> BucketRoutes.objectArn(request.bucket(), request.key()),
-                        (_, request) -> show(cluster, request)),
+                        (caller, request) -> show(cluster, caller, request)),
                 new Route<>(
                         ObjectApi.EVENTS,
                         request -> BucketRoutes.objectArn(request.bucket(), request.key()),
@@ -49,6 +50,7 @@ public final class ObjectRoutes {
             AdminCluster cluster, Caller caller, ObjectApi.EventsRequest request)
             throws IOException, InterruptedException {
         BucketRow bucket = BucketRoutes.require(cluster.metadata(), request.bucket());
+        S3Permissions.of(cluster, caller, bucket).requireReadNotDenied(request.key(), null);
         return Jobs.of(cluster)
                 .start(
                         caller,
@@ -57,8 +59,11 @@ public final class ObjectRoutes {
                         progress -> new ObjectEventsJob(cluster, request).run(bucket, progress));
     }
 
-    private static ObjectApi.Shown show(AdminCluster cluster, ObjectApi.ShowRequest request)
+    private static ObjectApi.Shown show(
+            AdminCluster cluster, Caller caller, ObjectApi.ShowRequest request)
             throws IOException, InterruptedException {
+        S3Permissions.of(cluster, caller, request.bucket())
+                .requireReadNotDenied(request.key(), BucketRoutes.version(request.version()));
         Metadata metadata = cluster.metadata();
         ObjectRow row = row(metadata, request.bucket(), request.key(), request.version());
         if (cluster.isServing()

@@ -24,6 +24,7 @@ import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.PurgeRow;
+import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.policy.core.Action;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -69,6 +70,11 @@ public final class PurgeRoutes {
             throws IOException, InterruptedException {
         VersionName version = BucketRoutes.version(request.versionId());
         S3Permissions permissions = S3Permissions.of(cluster, caller, request.bucket());
+        permissions.requireNotDenied(
+                List.of(
+                        RequiredPermission.onObject(Action.DELETE_OBJECT, request.key(), null),
+                        RequiredPermission.onObject(
+                                Action.DELETE_OBJECT_VERSION, request.key(), request.versionId())));
         if (request.bypassGovernance()
                 && caller.origin() != Caller.Origin.CERTIFICATE
                 && !permissions.allows(Action.BYPASS_GOVERNANCE_RETENTION, request.key())) {

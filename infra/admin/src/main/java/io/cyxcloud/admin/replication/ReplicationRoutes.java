@@ -6,6 +6,7 @@ import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.admin.bucket.BucketRoutes;
+import io.cyxcloud.admin.bucket.S3Permissions;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.admin.job.JobRoutes;
 import io.cyxcloud.events.bucket.BucketSetting;
@@ -27,6 +28,7 @@ import io.cyxcloud.s3.bucket.HeadBucket;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
 import io.cyxcloud.s3.protocol.core.ObjectNames;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
+import io.cyxcloud.s3.replication.ReplicationConfiguration;
 import io.cyxcloud.s3.replication.core.ReplicationRules;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -55,6 +57,8 @@ public final class ReplicationRoutes {
             throws IOException, InterruptedException {
         Metadata metadata = cluster.metadata();
         BucketRow bucket = BucketRoutes.require(metadata, request.bucket());
+        // Whoever chooses the target can read all that any later rule sends there.
+        S3Permissions.of(cluster, caller, bucket).require(ReplicationConfiguration.reads(""));
         ObjectNames.checkBucket(request.targetBucket());
         Migration.requireDetached(metadata, bucket.name());
         if (bucket.rules().versioning() != BucketVersioning.ENABLED) {

@@ -4,8 +4,10 @@ import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.s3.auth.core.Authentication;
 import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.policy.core.BucketAccess;
 import io.cyxcloud.s3.policy.core.BucketAcls;
+import io.cyxcloud.s3.policy.core.BucketPolicy;
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import io.cyxcloud.s3.policy.core.GlobalConditionValues;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
@@ -112,6 +114,42 @@ public record RequestAuthorizer(
         PolicyRequest listing =
                 request(bucket.name(), bucket, requester, RequiredPermission.forListing(""));
         return Sharing.mayUse(access, bucket.name(), requester, listing.values());
+    }
+
+    /**
+     * Returns whether a Deny in the sender's or the bucket's policy applies to any permission. It
+     * is for an action that is the grant itself, such as a purge.
+     */
+    public boolean isDenied(BucketRow bucket, List<RequiredPermission> required) {
+        Requester requester = requester();
+        BucketPolicy policy = requester == null ? null : policies.of(bucket).policy();
+        return denies(bucket.name(), bucket, required)
+                || (requester != null
+                        && policy != null
+                        && required.stream()
+                                .map(one -> request(bucket.name(), bucket, requester, one))
+                                .anyMatch(request -> policy.evaluate(request) == Verdict.DENIED));
+    }
+
+    /**
+     * Returns whether the sender may have the cluster use permissions for them, as a lifecycle rule
+     * does. A Deny prevents that, except in a bucket policy that the sender could replace: on AWS,
+     * owners deny all deletes in order to leave them to a rule.
+     */
+    public boolean mayDelegate(BucketRow bucket, List<RequiredPermission> required) {
+        var replace = new RequiredPermission(Action.PUT_BUCKET_POLICY, null, null, false);
+        return !isDenied(bucket, required)
+                || (allows(bucket, List.of(replace))
+                        && required.stream().noneMatch(one -> identityDenies(bucket, one)));
+    }
+
+    private boolean identityDenies(BucketRow bucket, RequiredPermission permission) {
+        Requester requester = requester();
+        return requester != null
+                && requester
+                                .policies()
+                                .evaluate(request(bucket.name(), bucket, requester, permission))
+                        == Verdict.DENIED;
     }
 
     /** Returns the bucket's ACL settings. */

@@ -55,6 +55,13 @@ record RequestConditionValues(
     private static final Set<Action> DELETES =
             EnumSet.of(Action.DELETE_OBJECT, Action.DELETE_OBJECT_VERSION);
 
+    private static final Set<Action> NAMES_VERSION =
+            EnumSet.of(
+                    Action.GET_OBJECT_VERSION,
+                    Action.GET_OBJECT_VERSION_TAGGING,
+                    Action.GET_OBJECT_VERSION_ANNOTATION,
+                    Action.GET_OBJECT_AS_OF,
+                    Action.DELETE_OBJECT_VERSION);
     private static final Set<Action> ANNOTATION_LISTING =
             EnumSet.of(Action.LIST_OBJECT_ANNOTATIONS, Action.LIST_OBJECT_VERSION_ANNOTATIONS);
 
@@ -108,7 +115,7 @@ record RequestConditionValues(
                             ? null // this listing uses max-uploads instead
                             : parameter(LISTING, "max-keys");
             case PREFIX ->
-                    permission.prefix() != null
+                    permission.prefix() != null && !isOnEveryKey()
                             ? permission.prefix()
                             : parameter(LISTING, "prefix");
             case EXISTING_OBJECT_TAG ->
@@ -177,7 +184,20 @@ record RequestConditionValues(
     }
 
     @Override
+    public boolean isOnEveryKey() {
+        return permission.isOnEveryKey();
+    }
+
+    @Override
     public boolean isUnknown(ConditionKey key) {
+        if (isOnEveryKey() && key == ConditionKey.VERSION_ID) {
+            return NAMES_VERSION.contains(permission.action());
+        }
+        if (isOnEveryKey() && key == ConditionKey.EXISTING_OBJECT_TAG) {
+            // As in S3, policies do not see the tags of an object that is overwritten or deleted.
+            return permission.action() != Action.PUT_OBJECT
+                    && !DELETES.contains(permission.action());
+        }
         if (isInDocument(key)) {
             return permission.document() == null;
         }

@@ -2,6 +2,7 @@ package io.cyxcloud.s3.auth;
 
 import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.protocol.core.RequestHead;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     for a copy source
  * @param afterLookup whether {@link AuthorizedBucket#authorizeFound} evaluates the action again
  *     after the object lookup
- * @param prefix the listing prefix, if it does not come from the request
+ * @param prefix the listing prefix, if it does not come from the request; for an object action, see
+ *     {@link #onEveryKey}
  * @param tags the object's tags; null before the lookup
  * @param document the values from the request's document; null if they are unknown or there are
  *     none
@@ -45,13 +47,33 @@ public record RequiredPermission(
 
     /** Returns the permission to list the keys that start with the given key. */
     public static RequiredPermission forListing(String key) {
-        return new RequiredPermission(
-                Action.LIST_BUCKET, null, null, false, false, key, null, null);
+        return forListing(Action.LIST_BUCKET, key);
     }
 
     /** Returns a permission on an object other than the request's target. */
     public static RequiredPermission onObject(Action action, String key, @Nullable String version) {
         return new RequiredPermission(action, key, version, false);
+    }
+
+    /**
+     * Returns permissions on every object that has or may get a key with this prefix, whatever its
+     * tags and version id. They are for work that is authorized once and then acts on many objects.
+     */
+    public static List<RequiredPermission> onEveryKey(String prefix, Action... actions) {
+        return Stream.of(actions)
+                .map(action ->
+                        new RequiredPermission(
+                                action, prefix, null, false, false, prefix, null, null))
+                .toList();
+    }
+
+    /** Returns the permission to list the keys with a prefix, with any of the listing actions. */
+    public static RequiredPermission forListing(Action action, String prefix) {
+        return new RequiredPermission(action, null, null, false, false, prefix, null, null);
+    }
+
+    public boolean isOnEveryKey() {
+        return key != null && prefix != null;
     }
 
     /** Returns a copy that is evaluated again after the object lookup. */
@@ -89,8 +111,8 @@ public record RequiredPermission(
                         one, key, version, usesRequestValues, afterLookup, prefix, tags, document));
     }
 
-    /** Returns a copy with the object's tags. */
-    public RequiredPermission withTags(Map<String, String> objectTags) {
+    /** Returns a copy with the object's tags, which are null before the lookup. */
+    public RequiredPermission withTags(@Nullable Map<String, String> objectTags) {
         return new RequiredPermission(
                 action, key, version, usesRequestValues, afterLookup, prefix, objectTags, document);
     }

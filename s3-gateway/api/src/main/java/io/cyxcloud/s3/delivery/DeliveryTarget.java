@@ -5,11 +5,10 @@ import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.request.S3Call;
-import java.util.List;
 
 /**
  * Validates the target bucket for access logs or inventory reports. It must have the same owner as
- * the source bucket, and the requester must be allowed to write to it.
+ * the source bucket, and the requester must be allowed to write every key that it delivers.
  */
 public final class DeliveryTarget {
     private DeliveryTarget() {}
@@ -33,9 +32,10 @@ public final class DeliveryTarget {
                             "The owner of the bucket and of the target bucket must be the same.")
                     .with("TargetBucket", bucket);
         }
-        RequiredPermission write = RequiredPermission.onObject(Action.PUT_OBJECT, prefix, null);
-        if (!call.authorizer().allows(target, List.of(write))) {
-            throw S3Error.ACCESS_DENIED.failure();
+        if (!call.authorizer()
+                .allows(target, RequiredPermission.onEveryKey(prefix, Action.PUT_OBJECT))) {
+            throw S3Error.ACCESS_DENIED.failure(
+                    "Access Denied. The delivery needs s3:PutObject on every key with its prefix.");
         }
         return target;
     }

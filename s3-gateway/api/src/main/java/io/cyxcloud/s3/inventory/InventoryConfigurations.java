@@ -2,11 +2,14 @@ package io.cyxcloud.s3.inventory;
 
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.delivery.DeliveryTarget;
 import io.cyxcloud.s3.inventory.core.BucketInventories;
 import io.cyxcloud.s3.inventory.core.BucketInventories.StoredConfiguration;
+import io.cyxcloud.s3.inventory.core.Inventory;
 import io.cyxcloud.s3.inventory.core.InventoryConfiguration;
 import io.cyxcloud.s3.inventory.core.InventorySchedule;
+import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.request.BucketSettingHandler;
 import io.cyxcloud.s3.request.OperationHandler;
@@ -14,6 +17,7 @@ import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -55,12 +59,23 @@ public final class InventoryConfigurations implements OperationHandler {
                     .failure("The id in the request does not match the id in the configuration")
                     .withArgument("id", id);
         }
+        var listing =
+                RequiredPermission.forListing(
+                        configuration.allVersions()
+                                ? Action.LIST_BUCKET_VERSIONS
+                                : Action.LIST_BUCKET,
+                        Objects.requireNonNullElse(configuration.prefix(), ""));
+        if (!call.authorizer().allows(bucket, List.of(listing))) {
+            throw S3Error.ACCESS_DENIED.failure(
+                    "Access Denied. An inventory needs %s for its prefix."
+                            .formatted(listing.action().policyName()));
+        }
         var _ =
                 DeliveryTarget.require(
                         call,
                         bucket,
                         configuration.targetBucket(),
-                        configuration.targetPrefix() == null ? "" : configuration.targetPrefix(),
+                        Inventory.keyPrefix(bucket.name(), configuration),
                         S3Error.INVALID_S3_DESTINATION_BUCKET);
         change(
                 call,

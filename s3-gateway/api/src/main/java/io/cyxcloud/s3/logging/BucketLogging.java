@@ -6,6 +6,7 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.s3.auth.BucketAccessCache;
+import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.delivery.DeliveryTarget;
 import io.cyxcloud.s3.logging.core.BucketLog;
 import io.cyxcloud.s3.logging.core.LoggingTarget;
@@ -41,6 +42,7 @@ public final class BucketLogging implements OperationHandler {
         LoggingTarget target =
                 LoggingTarget.parse(call.document(DOCUMENT_BYTES_MAX), bucket.owner());
         if (target != null) {
+            call.requireDelegable(List.of(RequiredPermission.forListing(""))); // Logs name keys.
             BucketRow logs =
                     DeliveryTarget.require(
                             call,

@@ -5,6 +5,7 @@ import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.notification.NotificationRule;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.client.NotificationDocument;
+import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.notification.core.NotificationFormatter;
 import io.cyxcloud.s3.notification.core.NotificationParser;
 import io.cyxcloud.s3.request.Backend;
@@ -15,6 +16,7 @@ import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.versioning.BucketVersioningHandler;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Handles GetBucketNotificationConfiguration and PutBucketNotificationConfiguration. Once a change
@@ -33,6 +35,12 @@ public final class NotificationConfiguration implements OperationHandler {
         List<NotificationRule> rules =
                 new NotificationParser(backend.notificationTargets(), backend.ids())
                         .parse(call.document(DOCUMENT_BYTES_MAX));
+        // A message has what a listing shows.
+        call.requireDelegable(
+                rules.stream()
+                        .map(rule -> Objects.requireNonNullElse(rule.prefix(), ""))
+                        .map(RequiredPermission::forListing)
+                        .toList());
         BucketSettingHandler.set(
                 call,
                 bucket,

@@ -7,7 +7,10 @@ import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.ReplicationStatus;
+import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.s3.auth.RequiredPermission;
+import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.replication.core.ReplicationRules;
 import io.cyxcloud.s3.request.BucketSettingHandler;
@@ -17,6 +20,7 @@ import io.cyxcloud.s3.request.S3Call;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /** Handles GetBucketReplication, PutBucketReplication and DeleteBucketReplication. */
@@ -35,6 +39,18 @@ public final class ReplicationConfiguration implements OperationHandler {
                 .handle(call);
     }
 
+    /** Returns the permissions that a client would need to copy what replication sends. */
+    public static List<RequiredPermission> reads(String prefix) {
+        return RequiredPermission.onEveryKey(
+                prefix,
+                Action.GET_OBJECT,
+                Action.GET_OBJECT_VERSION,
+                Action.GET_OBJECT_TAGGING,
+                Action.GET_OBJECT_VERSION_TAGGING,
+                Action.GET_OBJECT_ANNOTATION,
+                Action.GET_OBJECT_VERSION_ANNOTATION);
+    }
+
     /** Returns the bucket name in the parameters of a replication job. */
     private static String targetBucket(JobRow job) {
         return Json.parse(job.spec().parameters(), JsonNode.class).path("bucket").asText();
@@ -45,7 +61,15 @@ public final class ReplicationConfiguration implements OperationHandler {
         if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), document)) {
             throw S3Error.MALFORMED_XML.failure("The document must be in UTF-8.");
         }
-        String destination = ReplicationRules.parse(document).bucket();
+        ReplicationRules rules = ReplicationRules.parse(document);
+        BucketRow bucket = call.bucketRow();
+        for (ReplicationRules.Rule rule : rules.enabled()) {
+            if (!call.authorizer().allows(bucket, reads(rule.prefix()))) {
+                throw S3Error.ACCESS_DENIED.failure(
+                        "Access Denied. A rule needs permission to read every version with its prefix, with tags and annotations.");
+            }
+        }
+        String destination = rules.bucket();
         if (call.backend()
                 .metadata()
                 .job(JobKind.REPLICATION.id(call.bucketName()))

@@ -298,6 +298,22 @@ public record S3Call(
     }
 
     /**
+     * Requires that the sender may have the cluster use permissions on the request's bucket.
+     *
+     * @throws S3Exception AccessDenied
+     * @see RequestAuthorizer#mayDelegate
+     */
+    public void requireDelegable(List<RequiredPermission> used) {
+        for (RequiredPermission one : used) {
+            if (!authorizer.mayDelegate(requireTarget().row(), List.of(one))) {
+                throw S3Error.ACCESS_DENIED.failure(
+                        "Access Denied. This configuration covers keys on which a policy denies you %s."
+                                .formatted(one.action().policyName()));
+            }
+        }
+    }
+
+    /**
      * Replaces NoSuchKey or NoSuchVersion with AccessDenied if the sender may not list the bucket.
      */
     public S3Exception maskNotFound(S3Exception missing, String bucket, String key) {

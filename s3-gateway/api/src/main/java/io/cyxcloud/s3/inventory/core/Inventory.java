@@ -52,6 +52,11 @@ public record Inventory(
     }
 
     private String keyPrefix() {
+        return keyPrefix(bucket, configuration);
+    }
+
+    /** Returns the prefix of all keys that a bucket's inventory writes. */
+    public static String keyPrefix(String bucket, InventoryConfiguration configuration) {
         String prefix = configuration.targetPrefix() == null ? "" : configuration.targetPrefix();
         String parent = prefix.isEmpty() || prefix.endsWith("/") ? prefix : prefix + "/";
         return parent + bucket + "/" + configuration.id() + "/";

@@ -34,4 +34,12 @@ public interface ConditionValues {
     default boolean isUnknown(ConditionKey key) {
         return false;
     }
+
+    /**
+     * Returns whether the request's resource is a prefix that stands for every key with it. An
+     * Allow then applies only if it covers them all, and a Deny if it may cover any.
+     */
+    default boolean isOnEveryKey() {
+        return false;
+    }
 }

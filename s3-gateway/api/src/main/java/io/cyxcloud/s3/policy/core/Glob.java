@@ -62,6 +62,21 @@ public final class Glob {
         return p == pattern.length();
     }
 
+    /** Returns whether the pattern matches all texts with a prefix, none of them, or maybe some. */
+    Match matchesAllWith(String prefix) {
+        if (pattern.endsWith("*") && isWildcard(pattern.length() - 1, '*') && matches(prefix)) {
+            return Match.YES;
+        }
+        // The first star can take the rest of the prefix.
+        for (int p = 0; p < prefix.length() && !isWildcard(p, '*'); p++) {
+            if (p == pattern.length()
+                    || (pattern.charAt(p) != prefix.charAt(p) && !isWildcard(p, '?'))) {
+                return Match.NO;
+            }
+        }
+        return Match.UNKNOWN;
+    }
+
     boolean hasWildcard() {
         for (int p = 0; p < pattern.length(); p++) {
             if (isWildcard(p, '*') || isWildcard(p, '?')) {

@@ -2,6 +2,7 @@ package io.cyxcloud.s3.policy.core;
 
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -57,8 +58,11 @@ public record Statement(
     }
 
     private Match matchesResource(String resource, ConditionValues values) {
-        return Match.any(resources, r -> r.test(values, glob -> Match.of(glob.matches(resource))))
-                .negatedIf(inverted.resource);
+        Function<Glob, Match> test =
+                values.isOnEveryKey()
+                        ? glob -> glob.matchesAllWith(resource)
+                        : glob -> Match.of(glob.matches(resource));
+        return Match.any(resources, r -> r.test(values, test)).negatedIf(inverted.resource);
     }
 
     boolean matchesAction(Action action) {
