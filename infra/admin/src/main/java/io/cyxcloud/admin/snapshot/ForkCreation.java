@@ -5,6 +5,7 @@ import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.bucket.InitialSetting;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.BucketReply;
@@ -12,14 +13,21 @@ import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.auth.core.Credentials;
+import io.cyxcloud.s3.policy.core.BucketPolicy;
+import io.cyxcloud.s3.policy.core.InheritedDenials;
+import io.cyxcloud.s3.policy.core.Sharing;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.quota.QuotaEnforcer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a fork and its bucket, which has the source's owner and region, and is private. Blocking.
+ * Creates a fork and its bucket, which has the source's owner and region, and is private. It gets
+ * the Deny statements of the source's policy. Blocking.
  */
 record ForkCreation(Metadata metadata, Credentials users, int bucketsPerUserMax) {
     /** These restrict the data. The others would publish it, expire it or report on it. */
@@ -34,10 +42,11 @@ record ForkCreation(Metadata metadata, Credentials users, int bucketsPerUserMax)
         if (metadata.bucket(name).isPresent()) {
             throw AdminException.conflict("the bucket " + name + " already exists");
         }
+        List<InitialSetting> settings = settings(source.name(), name);
         Clones clones = new Clones(metadata);
         BucketId id = clones.fork(source.bucket(), snapshot, name);
         try {
-            createBucket(source, id, name);
+            createBucket(source, id, name, settings);
         } catch (AdminException | S3Exception e) {
             clones.drop(source.bucket(), id);
             throw e;
@@ -49,16 +58,41 @@ record ForkCreation(Metadata metadata, Credentials users, int bucketsPerUserMax)
         }
     }
 
+    private List<InitialSetting> settings(String source, String name) {
+        return Stream.concat(
+                        INHERITED.stream()
+                                .flatMap(setting -> metadata.setting(source, setting).stream())
+                                .map(row ->
+                                        new InitialSetting(
+                                                row.setting(), row.document(), List.of())),
+                        denials(source, name).stream())
+                .toList();
+    }
+
+    private Optional<InitialSetting> denials(String source, String name) {
+        try {
+            return metadata.setting(source, BucketSetting.POLICY)
+                    .map(row -> new String(row.document().toArray(), StandardCharsets.UTF_8))
+                    .flatMap(policy -> InheritedDenials.of(policy, source, name))
+                    .map(policy -> policy.getBytes(StandardCharsets.UTF_8))
+                    .map(policy ->
+                            new InitialSetting(
+                                    BucketSetting.POLICY,
+                                    Bytes.copyOf(policy),
+                                    Sharing.indexKeys(BucketPolicy.parse(policy, name))));
+        } catch (S3Exception e) {
+            throw AdminException.conflict(
+                    "the fork cannot get the Deny statements of the policy of %s: %s"
+                            .formatted(source, e.getMessage()));
+        }
+    }
+
     /** One command creates the bucket with its settings, so a crash cannot separate them. */
-    private void createBucket(BucketRow source, BucketId id, String name) {
+    private void createBucket(
+            BucketRow source, BucketId id, String name, List<InitialSetting> settings) {
         String owner = source.owner();
         // The fork gets the source's quota, which an old snapshot may exceed.
         new QuotaEnforcer(metadata, users).reserveForFork(source, name, metadata.size(List.of(id)));
-        List<InitialSetting> settings =
-                INHERITED.stream()
-                        .flatMap(setting -> metadata.setting(source.name(), setting).stream())
-                        .map(row -> new InitialSetting(row.setting(), row.document()))
-                        .toList();
         long limit = users.quota(owner).bucketCountMax();
         BucketReply reply =
                 metadata.execute(

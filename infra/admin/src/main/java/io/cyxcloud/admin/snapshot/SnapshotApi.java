@@ -105,7 +105,7 @@ public final class SnapshotApi {
                             "admin:ForkBucket",
                             ForkRequest.class,
                             Created.class,
-                            "Create a writable bucket that shares another's objects. Needs the action on both names, and permission to list and read the source. Restrictions on single keys do not apply to the fork.")
+                            "Create a writable bucket that shares another's objects. Needs the action on both names, and permission to list the source, read all of its keys and write all of the fork's.")
                     .with(Endpoint.Access.RESOURCE);
 
     private SnapshotApi() {}

@@ -7,6 +7,7 @@ import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.admin.bucket.BucketRoutes;
+import io.cyxcloud.admin.bucket.S3Permissions;
 import io.cyxcloud.admin.history.HistoryRoutes;
 import io.cyxcloud.admin.history.Points;
 import io.cyxcloud.admin.job.JobRoutes;
@@ -22,6 +23,7 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.clone.Clones;
+import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.identity.UserCredentials;
 import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
@@ -170,10 +172,7 @@ public final class SnapshotRoutes {
             throws IOException, InterruptedException {
         ObjectNames.checkBucket(request.fork());
         caller.require(SnapshotApi.FORK.action(), PolicyRequest.arn(request.fork()));
-        if (!HistoryRoutes.authorize(cluster, caller, request.bucket(), "")
-                .allows(Action.GET_OBJECT, "*")) {
-            throw caller.denial("s3:GetObject", BucketRoutes.objectArn(request.bucket(), "*"));
-        }
+        requireMayCopy(caller, request);
         if (caller.isDenied("s3:CreateBucket", PolicyRequest.arn(request.fork()))) {
             throw caller.denial("s3:CreateBucket", PolicyRequest.arn(request.fork()));
         }
@@ -192,6 +191,35 @@ public final class SnapshotRoutes {
                                 : snapshot(request.bucket(), request.snapshot()).id(),
                         request.fork());
         return new SnapshotApi.Created(request.fork());
+    }
+
+    /**
+     * Identity policies name buckets, so those for the source do not bind the fork. Therefore only
+     * a caller who could copy every object to the new name may fork.
+     */
+    private void requireMayCopy(Caller caller, SnapshotApi.ForkRequest request)
+            throws IOException, InterruptedException {
+        S3Permissions source = HistoryRoutes.authorize(cluster, caller, request.bucket(), "");
+        source.require(
+                RequiredPermission.onEveryKey(
+                        "",
+                        Action.GET_OBJECT,
+                        Action.GET_OBJECT_TAGGING,
+                        Action.GET_OBJECT_ANNOTATION));
+        if (request.snapshot() != null) {
+            source.require(
+                    RequiredPermission.onEveryKey(
+                            "", Action.GET_OBJECT_VERSION, Action.GET_OBJECT_AS_OF));
+        }
+        if (source.hasAcls()) { // In the fork, all objects belong to the bucket's owner.
+            source.require(
+                    List.of(
+                            new RequiredPermission(
+                                    Action.PUT_BUCKET_OWNERSHIP_CONTROLS, null, null, false)));
+        }
+        BucketRow row = source.bucket();
+        S3Permissions.inNewBucket(cluster, caller, request.fork(), row.owner(), row.location())
+                .require(RequiredPermission.onEveryKey("", Action.PUT_OBJECT));
     }
 
     private Clones clones() throws IOException, InterruptedException {

@@ -172,7 +172,7 @@ public final class BucketsCommand {
             name = "fork",
             description = "Create a writable bucket that shares the objects of another.",
             footer =
-                    "No data is copied. Writes to either bucket are invisible to the other, and either can be deleted first. The fork has the source's owner, and no policy, versioning or locks.")
+                    "No data is copied. Writes to either bucket are invisible to the other, and either can be deleted first. The fork has the source's owner and the Deny statements of its policy, but no versioning or locks. Policies of users that name only the source do not restrict the fork.")
     void fork(
             @Mixin AdminOptions admin,
             @Parameters(

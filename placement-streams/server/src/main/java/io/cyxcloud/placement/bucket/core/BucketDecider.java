@@ -157,7 +157,9 @@ public final class BucketDecider {
                                     initial.setting(),
                                     initial.document(),
                                     create.atMs(),
-                                    create.bucket()));
+                                    create.bucket(),
+                                    null,
+                                    initial.indexKeys()));
             if (!(configured.reply() instanceof BucketDone done)) {
                 return configured;
             }

@@ -52,11 +52,12 @@ class BucketDeciderTest {
 
     @Test
     void aBucketIsCreatedWithAllOfItsSettingsOrNotAtAll() {
-        var quota = new InitialSetting(BucketSetting.QUOTA, Bytes.ofHex("01"));
+        var quota = new InitialSetting(BucketSetting.QUOTA, Bytes.ofHex("01"), List.of("key"));
         var tooLarge =
                 new InitialSetting(
                         BucketSetting.ENCRYPTION,
-                        Bytes.copyOf(new byte[BucketSetting.DOCUMENT_BYTES_MAX + 1]));
+                        Bytes.copyOf(new byte[BucketSetting.DOCUMENT_BYTES_MAX + 1]),
+                        List.of());
 
         assertThat(BucketDecider.decide(null, 0, createWith(quota, tooLarge)).events()).isEmpty();
         assertThat(BucketDecider.decide(null, 0, createWith(quota)).events())
@@ -69,7 +70,7 @@ class BucketDeciderTest {
                                 quota.setting(),
                                 quota.document(),
                                 100,
-                                List.of()));
+                                List.of("key")));
     }
 
     private static CreateBucket createWith(InitialSetting... settings) {

@@ -65,7 +65,7 @@ final class PolicyJson {
         return read(document).toString();
     }
 
-    private static JsonNode read(String document) {
+    static JsonNode read(String document) {
         try {
             return Json.STRICT.readTree(document);
         } catch (JsonProcessingException e) {
