@@ -54,6 +54,8 @@ class ReadThroughTest implements ReadThrough.Source {
             {"Statement": [
               {"Effect": "Allow", "Principal": "*", "Action": "s3:*",
                "Resource": ["arn:aws:s3:::live", "arn:aws:s3:::live/*"]},
+              {"Effect": "Deny", "Principal": "*", "Action": "s3:PutObjectTagging",
+               "Resource": "arn:aws:s3:::live/untagged"},
               {"Effect": "Deny", "Principal": "*", "Action": "s3:ListBucket",
                "Resource": "arn:aws:s3:::live"},
               {"Effect": "Deny", "Principal": "*", "Resource": "arn:aws:s3:::live/*",
@@ -68,6 +70,7 @@ class ReadThroughTest implements ReadThrough.Source {
     private final Metadata metadata = new InMemoryPlacement().metadata();
     private final BucketId bucket = new BucketId(UUID.randomUUID());
     private final List<String> pulled = new ArrayList<>();
+    private final List<String> asked = new ArrayList<>();
     private S3Dispatcher gateway;
     private String body = "";
     private boolean isSigned = true;
@@ -85,6 +88,7 @@ class ReadThroughTest implements ReadThrough.Source {
         gateway = TestGateways.dispatcher(addressing, backend);
         status("PUT", "source/secret", Map.of("x-amz-tagging", "kind=secret"));
         status("PUT", "source/plain", Map.of());
+        status("PUT", "source/tagged", Map.of("x-amz-tagging", "kind=open"));
         status("PUT", "plain", Map.of());
         ReadThrough attached = (_, _) -> Optional.of(this);
         gateway =
@@ -122,6 +126,35 @@ class ReadThroughTest implements ReadThrough.Source {
         isSigned = false;
         assertThat(status("GET", target, Map.of())).isEqualTo(403);
         assertThat(pulled).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"plain", "tagged", "plain?partNumber=1", "plain?acl", "x?versionId=null"})
+    void aReadThatOnlyAnAclCouldAllowDoesNotAskTheSource(String target) throws IOException {
+        Bytes controls =
+                Bytes.copyOf(
+                        "<OwnershipControls><Rule><ObjectOwnership>ObjectWriter</ObjectOwnership></Rule></OwnershipControls>"
+                                .getBytes(UTF_8));
+        metadata.execute(
+                new BucketCommand.ConfigureBucket(
+                        id(), "live", BucketSetting.OWNERSHIP_CONTROLS, controls, 0, bucket));
+        metadata.execute(
+                new BucketCommand.ConfigureBucket(
+                        id(), "live", BucketSetting.POLICY, null, 0, bucket));
+        isSigned = false;
+        assertThat(status("GET", target, Map.of())).isEqualTo(403);
+        assertThat(asked).isEmpty();
+        assertThat(pulled).isEmpty();
+    }
+
+    @Test
+    void aCopyThatMayNotCarryTheTagsPullsNothing() throws IOException {
+        assertThat(status("PUT", "untagged", Map.of("x-amz-copy-source", "live/tagged")))
+                .isEqualTo(403);
+        assertThat(pulled).isEmpty();
+        assertThat(status("PUT", "untagged", Map.of("x-amz-copy-source", "live/plain")))
+                .isEqualTo(200);
     }
 
     @Test
@@ -226,6 +259,7 @@ class ReadThroughTest implements ReadThrough.Source {
 
     @Override
     public FoundVersion find(String key) {
+        asked.add(key);
         return metadata.find(bucket, "source/" + key, null);
     }
 

@@ -162,6 +162,11 @@ public final class AuthorizedBucket {
         return required.stream().anyMatch(RequiredPermission::afterLookup);
     }
 
+    /** Returns whether {@link #authorizeFound} can pass with this ACL, given suitable tags. */
+    public boolean mayAllowFound(@Nullable Acl acl) {
+        return authorizer.allowsAfterLookup(row(), required, acl, null, false);
+    }
+
     /**
      * Evaluates the deferred permissions against the object or upload that was looked up.
      *

@@ -66,7 +66,7 @@ public record RequestAuthorizer(
      * Evaluates the permissions that were deferred until the object lookup.
      *
      * @param objectAcl the object's ACL, or null if it has none
-     * @param tags the object's tags
+     * @param tags the object's tags; null leaves conditions on them for later
      * @param historical whether this is a past state of the object; stale reads are treated the
      *     same way
      */
@@ -74,7 +74,7 @@ public record RequestAuthorizer(
             BucketRow bucket,
             List<RequiredPermission> required,
             @Nullable Acl objectAcl,
-            Map<String, String> tags,
+            @Nullable Map<String, String> tags,
             boolean historical) {
         Requester requester = requester();
         if (requester == null) {

@@ -35,7 +35,19 @@ public final class CopySupport {
     /** Looks up the source object and checks the copy preconditions. */
     public static VersionParameter.Found find(S3Call call, CopySource source) {
         AuthorizedBucket bucket = call.sourceBucket(source);
-        ReadThrough.pull(call, bucket, source.key(), source.version());
+        boolean copiesTags =
+                !call.query().has("uploadId")
+                        && !"REPLACE".equals(call.headers().first("x-amz-tagging-directive"));
+        ReadThrough.pull(
+                call,
+                bucket,
+                source.key(),
+                source.version(),
+                tags -> {
+                    if (copiesTags && !tags.isEmpty()) {
+                        call.authorizeTagCopy(source, tags);
+                    }
+                });
         VersionParameter.Found found = lookup(call, bucket.id(), source);
         ObjectVersion version = found.row().version();
         bucket.authorizeFound(version.attributes().acl(), version.attributes().tags());

@@ -4,6 +4,7 @@ import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.s3.auth.AuthorizedBucket;
 import io.cyxcloud.s3.encryption.BodyEncryption;
 import io.cyxcloud.s3.encryption.core.RequestedEncryption;
 import io.cyxcloud.s3.lifecycle.core.LifecycleFormatter;
@@ -23,6 +24,7 @@ import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.VersionParameter;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
@@ -65,7 +67,9 @@ public final class ObjectReads {
         VersionName version = VersionParameter.of(call.query());
         ReadThrough.Source source = ReadThrough.of(call).orElse(null);
         if (source != null && version == null) {
-            return VersionParameter.toFound(call.key(), null, source.find(call.key()));
+            AuthorizedBucket bucket = Objects.requireNonNull(call.target());
+            return VersionParameter.toFound(
+                    call.key(), null, ReadThrough.find(call, bucket, source, call.key()));
         }
         if (source != null) {
             ReadThrough.pull(call);

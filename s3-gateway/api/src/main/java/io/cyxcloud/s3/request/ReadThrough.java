@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +91,20 @@ public interface ReadThrough {
                 : call.backend().readThrough().source(call.backend().metadata(), bucket.row());
     }
 
+    /**
+     * Returns a key's current object. Throws AccessDenied without asking the source, unless its
+     * answer can allow the request. An object there is private, so only a local copy has grants.
+     */
+    static FoundVersion find(S3Call call, AuthorizedBucket bucket, Source source, String key) {
+        if (bucket.awaitsLookup() && !bucket.mayAllowFound(null)) {
+            ObjectRow local = call.backend().metadata().find(bucket.id(), key, null).row();
+            if (local == null || !bucket.mayAllowFound(local.version().attributes().acl())) {
+                throw S3Error.ACCESS_DENIED.failure();
+            }
+        }
+        return source.find(key);
+    }
+
     /** Pulls the request's own key. */
     static void pull(S3Call call) {
         if (of(call).isPresent()) {
@@ -97,7 +112,8 @@ public interface ReadThrough {
                     call,
                     Objects.requireNonNull(call.target()),
                     call.key(),
-                    VersionParameter.of(call.query()));
+                    VersionParameter.of(call.query()),
+                    _ -> {});
         }
     }
 
@@ -106,9 +122,16 @@ public interface ReadThrough {
      * depend on the object are evaluated first, on the named version if it is here, or else on the
      * source's current object. A missing object counts as private and untagged. Nothing is copied
      * for a version id that no copy would get.
+     *
+     * @param authorizeTags throws if the request needs more permissions for an object with these
+     *     tags, and lacks them
      */
     static void pull(
-            S3Call call, AuthorizedBucket bucket, String key, @Nullable VersionName version) {
+            S3Call call,
+            AuthorizedBucket bucket,
+            String key,
+            @Nullable VersionName version,
+            Consumer<Map<String, String>> authorizeTags) {
         Metadata metadata = call.backend().metadata();
         Source source = of(call, bucket).orElse(null);
         if (source == null || metadata.isClaimed(bucket.id(), key)) {
@@ -123,8 +146,10 @@ public interface ReadThrough {
                                 .isPresent())) {
             return;
         }
-        if (bucket.awaitsLookup() && (call.isAnonymous() || !call.caller().root())) {
-            ObjectRow row = (named == null || named.row() == null ? source.find(key) : named).row();
+        if (bucket.awaitsLookup()) {
+            ObjectRow row =
+                    (named == null || named.row() == null ? find(call, bucket, source, key) : named)
+                            .row();
             if (row == null) {
                 // The key may have versions behind a delete marker.
                 S3Exception missing =
@@ -133,9 +158,9 @@ public interface ReadThrough {
                     throw missing;
                 }
             }
-            bucket.authorizeFound(
-                    row == null ? null : row.version().attributes().acl(),
-                    row == null ? Map.of() : row.version().attributes().tags());
+            Map<String, String> tags = row == null ? Map.of() : row.version().attributes().tags();
+            bucket.authorizeFound(row == null ? null : row.version().attributes().acl(), tags);
+            authorizeTags.accept(tags);
         }
         source.pull(key);
     }
