@@ -73,15 +73,13 @@ final class RestoreReport {
         }
     }
 
-    private void keysScanned(long keyCount) {
-
-        if (nowNs.getAsLong() - lastProgressNs >= PROGRESS_EVERY_NS) {
+    /** The job counts a page after it has printed it, so its count can be behind the lines. */
+    void keysScanned(long doneCount) {
+        long changeCount = counts.values().stream().mapToLong(Long::longValue).sum();
+        long keyCount = Math.max(doneCount, changeCount);
+        if (keyCount > 0 && nowNs.getAsLong() - lastProgressNs >= PROGRESS_EVERY_NS) {
             lastProgressNs = nowNs.getAsLong();
-            err.printf(
-                    Locale.ROOT,
-                    "%,d keys scanned, %,d changes%n",
-                    keyCount,
-                    counts.values().stream().mapToLong(Long::longValue).sum());
+            err.printf(Locale.ROOT, "%,d keys scanned, %,d changes%n", keyCount, changeCount);
             err.flush();
         }
     }

@@ -8,6 +8,7 @@ import io.cyxcloud.placement.restore.RestoreStep.Outcome;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the report has exactly one line per change, for any key. */
@@ -26,5 +27,23 @@ class RestoreReportTest {
                         "NOT delete a\\u000arestore b\\\\\\u001b[2J é: why");
         report.printSummary(new HistoryApi.RestoreResult("", 9, 3, 2, List.of(), List.of()));
         assertThat(text.toString()).contains("1 overtaken", "3 keys are missing", "2 skipped");
+    }
+
+    @Test
+    void progressNeverShowsFewerKeysThanChanges() {
+        StringWriter progress = new StringWriter();
+        AtomicLong nowNs = new AtomicLong();
+        var report =
+                new RestoreReport(
+                        new PrintWriter(new StringWriter()),
+                        new PrintWriter(progress),
+                        false,
+                        () -> nowNs.addAndGet(1_000_000_000));
+        report.keysScanned(0);
+        report.step(new RestoreStep("k", "delete", Outcome.PLANNED, ""));
+        report.keysScanned(0);
+        report.keysScanned(5);
+        assertThat(progress.toString().lines())
+                .containsExactly("1 keys scanned, 1 changes", "5 keys scanned, 1 changes");
     }
 }

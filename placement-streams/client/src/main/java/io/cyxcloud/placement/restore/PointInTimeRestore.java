@@ -91,13 +91,16 @@ public final class PointInTimeRestore {
     private final Supplier<UUID> ids;
     private final Supplier<Quotas> batchQuotas;
 
+    /** A dry run stores nothing, so reloading the usage would forget its earlier batches. */
+    private @Nullable Quotas plannedQuotas; // guarded by this
+
     /**
      * Prepares a restore.
      *
      * @param point a time or a snapshot
      * @param startMs the {@link RetainedHistory#endsMs} when the restore was requested
      * @param ids supplies new random ids
-     * @param batchQuotas called before each batch of changes is undone
+     * @param batchQuotas called before each batch of changes is undone, but only once in a dry run
      * @throws OutOfHistoryException if the point is a time before the history window
      * @throws IllegalArgumentException if the bucket did not exist at that time
      */
@@ -153,13 +156,20 @@ public final class PointInTimeRestore {
     public List<RestoreStep> undo(List<KeyChange> changes, Guard guard, boolean dryRun) {
         boolean hasSnapshots =
                 new Clones(metadata).of(bucket).stream().anyMatch(one -> one.id().isSnapshot());
-        Quotas quotas = batchQuotas.get();
+        Quotas quotas = dryRun ? plannedQuotas() : batchQuotas.get();
         Function<KeyChange, Optional<RestoreStep>> undo =
                 change -> Optional.ofNullable(undoKey(change, guard, quotas, hasSnapshots, dryRun));
         return changes.stream()
                 .gather(Gatherers.mapConcurrent(KEYS_IN_FLIGHT_MAX, undo))
                 .flatMap(Optional::stream)
                 .toList();
+    }
+
+    private synchronized Quotas plannedQuotas() {
+        if (plannedQuotas == null) {
+            plannedQuotas = batchQuotas.get();
+        }
+        return plannedQuotas;
     }
 
     private @Nullable RestoreStep undoKey(

@@ -22,6 +22,7 @@ import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.client.QuotaDocument;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.placement.restore.Point;
@@ -90,6 +91,30 @@ class RestoreQuotaTest {
         assertThat(restore("k", second, QUOTA)).isEqualTo(Outcome.IMPOSSIBLE);
         delete("k");
         assertThat(restore("k", snapshot, QUOTA)).isEqualTo(Outcome.IMPOSSIBLE);
+    }
+
+    @Test
+    void aDryRunCountsItsEarlierBatchesAlthoughTheUsageIsReloaded() {
+        put("a");
+        put("b");
+        Point before = Point.at(nowMs.get());
+        delete("a");
+        delete("b");
+        BucketRow row = metadata.bucket("b").orElseThrow();
+        var restore =
+                new PointInTimeRestore(
+                        metadata,
+                        row,
+                        before,
+                        metadata.history().endsMs(),
+                        RequestOrigin.UNKNOWN,
+                        UUID::randomUUID,
+                        () -> QuotaEnforcer.ofOwner(metadata, QUOTA).startBatch(row)::apply);
+
+        assertThat(restore.changes("", "", 2).changes())
+                .map(one -> restore.undo(List.of(one), (_, _, _, _) -> true, true))
+                .map(steps -> steps.getFirst().outcome())
+                .containsExactly(Outcome.PLANNED, Outcome.IMPOSSIBLE);
     }
 
     private Outcome restore(String key, Point to, Quota ownerQuota) {
