@@ -175,6 +175,13 @@ groups:
             unreachable from the repair process.
   - name: cyxcloud-s3
     rules:
+      - alert: CyxCloudAccessLogsLost
+        expr: sum(increase(cyxcloud_s3_log_objects_lost_total[2h])) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "A target bucket rejects server access logs"
+          runbook: >-
+            The gateway's log names the bucket and the cause. If it is full, raise its quota or delete old logs.
       - alert: CyxCloudS3Errors
         expr: >-
           sum(rate(cyxcloud_s3_requests_seconds_count{outcome=~"server_error|incomplete"}[5m]))

@@ -19,6 +19,8 @@ public enum Metric {
     S3_SENT_BYTES(Type.COUNTER, "", "Bytes sent in S3 responses"),
     S3_ACCESS_RECORDS_LOST(
             Type.COUNTER, "", "Access log records that could not be written to cyx.access-log"),
+    S3_LOG_OBJECTS_LOST(
+            Type.COUNTER, "", "Server access log objects that their target bucket rejected"),
     S3_IN_FLIGHT(Type.GAUGE, "", "S3 requests in flight"),
     S3_IN_FLIGHT_MAX(Type.GAUGE, "", "Limit on S3 requests in flight; further requests are queued"),
     S3_QUEUED(Type.GAUGE, "", "S3 requests that wait for admission; they get SlowDown after 5 s"),

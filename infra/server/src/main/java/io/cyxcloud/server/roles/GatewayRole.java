@@ -33,6 +33,7 @@ import io.cyxcloud.runtime.context.NetSection;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.metrics.HealthChecks;
+import io.cyxcloud.runtime.metrics.Metric;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.runtime.process.LogSetup;
 import io.cyxcloud.runtime.process.StartupWatch;
@@ -106,11 +107,14 @@ final class GatewayRole {
                             parts);
             S3Gateway listening = started.gateway();
             if (config.gateway().accessLog()) {
-                parts.add(
-                        new LogDelivery(
-                                context.history(),
-                                listening.logObjects(),
-                                config.gateway().bucketLogEvery()));
+                LogDelivery delivery =
+                        parts.add(
+                                new LogDelivery(
+                                        context.history(),
+                                        listening.logObjects(),
+                                        config.gateway().bucketLogEvery()));
+                parts.add(context.meters())
+                        .functionCounter(Metric.S3_LOG_OBJECTS_LOST, delivery::lostCount);
             }
             if (warmsUp) {
                 awaitKernels();

@@ -6,6 +6,7 @@ import io.cyxcloud.events.log.ConsumerLoop;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.s3.logging.core.BucketLog;
+import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -30,9 +32,9 @@ import org.slf4j.LoggerFactory;
  * enabled. Every few minutes it writes one object per bucket and then commits its offsets. Gateways
  * share the work through a consumer group.
  *
- * <p>As in S3, logs that the target bucket rejects are lost. After a transient rejection, a bounded
- * amount waits for the next flush, and the offsets with it. If metadata or disks are unavailable,
- * delivery is retried and may duplicate some lines.
+ * <p>As in S3, logs that the target bucket rejects are lost, and they are counted. After a
+ * transient rejection or at a quota, a bounded amount waits for the next flush, and the offsets
+ * with it. If metadata or disks are unavailable, delivery is retried and may duplicate some lines.
  */
 public final class LogDelivery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogDelivery.class);
@@ -45,6 +47,12 @@ public final class LogDelivery implements AutoCloseable {
     private static final int BUCKETS_MAX = 10_000;
 
     /**
+     * An hour by default. A bucket can stay full, and the offsets that it holds back are also those
+     * of other buckets, whose lines a restart would repeat.
+     */
+    static final int FLUSHES_AT_QUOTA_MAX = 12;
+
+    /**
      * Identifies one log object. {@code day} is set if the bucket's logs are partitioned by day.
      */
     private record BatchKey(BucketLog log, @Nullable LocalDate day) {}
@@ -54,6 +62,7 @@ public final class LogDelivery implements AutoCloseable {
         void write(BucketLog log, @Nullable LocalDate day, byte[] lines) throws IOException;
     }
 
+    private final LongAdder lost = new LongAdder();
     private final ConsumerLoop loop;
 
     /** Starts the delivery thread. */
@@ -71,7 +80,13 @@ public final class LogDelivery implements AutoCloseable {
                                         consumer,
                                         name -> Optional.ofNullable(objects.find(name)),
                                         objects::write,
+                                        lost,
                                         flushInterval));
+    }
+
+    /** Returns the number of log objects that their target buckets rejected for good. */
+    public long lostCount() {
+        return lost.sum();
     }
 
     @Override
@@ -84,22 +99,26 @@ public final class LogDelivery implements AutoCloseable {
         private final Consumer<?, ?> consumer;
         private final Function<String, Optional<BucketLog>> logs;
         private final Writer writer;
+        private final LongAdder lost;
         private final Duration flushInterval;
         private final RecordDecoder<AccessRecord> decoder =
                 RecordDecoder.lenient(Topics.ACCESS_LOG);
         private final Map<String, Optional<BucketLog>> buckets = new HashMap<>();
         private final Map<BatchKey, ByteArrayOutputStream> lines = new HashMap<>();
         private long linesBytes;
+        private long uncommittedFlushCount;
         private long flushedNs = System.nanoTime();
 
         Batcher(
                 Consumer<?, ?> consumer,
                 Function<String, Optional<BucketLog>> logs,
                 Writer writer,
+                LongAdder lost,
                 Duration flushInterval) {
             this.consumer = consumer;
             this.logs = logs;
             this.writer = writer;
+            this.lost = lost;
             this.flushInterval = flushInterval;
         }
 
@@ -115,6 +134,9 @@ public final class LogDelivery implements AutoCloseable {
                 flush();
                 if (lines.isEmpty()) {
                     consumer.commitSync();
+                    uncommittedFlushCount = 0;
+                } else {
+                    uncommittedFlushCount++;
                 }
                 flushedNs = System.nanoTime();
             }
@@ -154,11 +176,16 @@ public final class LogDelivery implements AutoCloseable {
                 try {
                     writer.write(key.log(), key.day(), batch.toByteArray());
                 } catch (S3Exception e) {
-                    boolean retries =
-                            e.error().isTransient() && keptBytes + batch.size() <= KEPT_BYTES_MAX;
+                    boolean mayPass =
+                            e.error().isTransient()
+                                    || (e.error() == S3Error.QUOTA_EXCEEDED
+                                            && uncommittedFlushCount < FLUSHES_AT_QUOTA_MAX);
+                    boolean retries = mayPass && keptBytes + batch.size() <= KEPT_BYTES_MAX;
                     if (retries) {
                         lines.put(key, batch);
                         keptBytes += batch.size();
+                    } else {
+                        lost.increment();
                     }
                     LOG.warn(
                             "target bucket {} rejected an access log object, which is {}: {}",

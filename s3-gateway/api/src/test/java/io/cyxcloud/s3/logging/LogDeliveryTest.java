@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.MockConsumer;
@@ -29,6 +30,7 @@ class LogDeliveryTest {
 
     private final Map<String, S3Error> rejections = new HashMap<>();
     private final List<String> written = new ArrayList<>();
+    private final LongAdder lost = new LongAdder();
     private int commitCount;
     private final LogDelivery.Batcher batcher =
             new LogDelivery.Batcher(
@@ -40,6 +42,7 @@ class LogDeliveryTest {
                     },
                     bucket -> Optional.of(log(bucket)),
                     (log, _, lines) -> write(log, lines),
+                    lost,
                     Duration.ZERO);
 
     @Test
@@ -65,6 +68,26 @@ class LogDeliveryTest {
         rejections.clear();
         poll();
         assertThat(written).isEmpty();
+        assertThat(lost.sum()).isOne();
+    }
+
+    @Test
+    void linesWaitForRoomInAFullTargetButNotForEver() throws IOException {
+        rejections.put("a", S3Error.QUOTA_EXCEEDED);
+        poll(request("a", "1"));
+        rejections.clear();
+        poll();
+        assertThat(written).containsExactly(line("a", "1"));
+
+        rejections.put("a", S3Error.QUOTA_EXCEEDED);
+        for (int i = 0; i < LogDelivery.FLUSHES_AT_QUOTA_MAX; i++) {
+            poll(request("a", "2"));
+        }
+        assertThat(lost.sum()).isZero();
+        assertThat(commitCount).isOne();
+        poll();
+        assertThat(lost.sum()).isOne();
+        assertThat(commitCount).isEqualTo(2);
     }
 
     private void write(BucketLog log, byte[] lines) {

@@ -9,6 +9,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.s3.inventory.core.BucketInventories;
 import io.cyxcloud.s3.inventory.core.InventorySchedule;
 import io.cyxcloud.s3.inventory.core.InventorySchedule.DueReport;
+import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import java.io.IOException;
 import java.time.Duration;
@@ -96,7 +97,9 @@ public final class InventoryDelivery implements BuiltInJob.Task {
             writer.write(metadata, due);
             return true;
         } catch (S3Exception | OutOfHistoryException e) {
-            if (e instanceof S3Exception rejected && rejected.error().isTransient()) {
+            if (e instanceof S3Exception rejected
+                    && (rejected.error().isTransient()
+                            || rejected.error() == S3Error.QUOTA_EXCEEDED)) {
                 throw e;
             }
             LOG.warn(

@@ -94,7 +94,13 @@ class InventoryDeliveryTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"OPERATION_ABORTED", "REQUEST_TIMEOUT", "SERVICE_UNAVAILABLE"})
+    @EnumSource(
+            names = {
+                "OPERATION_ABORTED",
+                "REQUEST_TIMEOUT",
+                "SERVICE_UNAVAILABLE",
+                "QUOTA_EXCEEDED"
+            })
     void aTransientRejectionIsRetriedAndBlocksNoOtherReport(S3Error error) {
         configure("a", NOON_MS - 20 * MINUTE_MS);
         configure("b", NOON_MS - 20 * MINUTE_MS);
