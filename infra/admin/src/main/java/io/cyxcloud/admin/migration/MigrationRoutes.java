@@ -6,6 +6,7 @@ import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.api.Documents;
 import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.admin.bucket.BucketRoutes;
+import io.cyxcloud.admin.bucket.S3Permissions;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.admin.job.JobRoutes;
 import io.cyxcloud.admin.job.Jobs;
@@ -37,6 +38,10 @@ import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.bucket.HeadBucket;
 import io.cyxcloud.s3.cache.BucketCache;
 import io.cyxcloud.s3.policy.core.AccountId;
+import io.cyxcloud.s3.auth.RequiredPermission;
+import io.cyxcloud.s3.bucket.HeadBucket;
+import io.cyxcloud.s3.cache.BucketCache;
+import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.s3.request.ReadThrough;
 import java.io.IOException;
@@ -113,8 +118,23 @@ public final class MigrationRoutes {
     }
 
     /** The run acts as root, so the caller must be trusted with all of the bucket's objects. */
-    private static void admit(Caller caller, RemoteStore source, String bucket) {
+    private void admit(Caller caller, RemoteStore source, String bucket)
+            throws IOException, InterruptedException {
         caller.require("cyx:ImportObject", BucketRoutes.objectArn(bucket, "*"));
+        BucketRow row = cluster.metadata().bucket(bucket).orElse(null);
+        S3Permissions permissions =
+                row == null
+                        ? S3Permissions.inNewBucket(
+                                cluster, caller, bucket, RootCredentials.OWNER_ID, "")
+                        : S3Permissions.of(cluster, caller, row);
+        permissions.requireDelegable(
+                RequiredPermission.onEveryKey(
+                        "",
+                        Action.IMPORT_OBJECT,
+                        Action.GET_OBJECT,
+                        Action.PUT_OBJECT,
+                        Action.DELETE_OBJECT,
+                        Action.DELETE_OBJECT_VERSION));
         try (RawS3Client client = source.open()) {
             BucketMigration.probe(client, bucket);
         } catch (IOException e) {

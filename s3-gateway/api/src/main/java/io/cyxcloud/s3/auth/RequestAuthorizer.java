@@ -6,6 +6,12 @@ import io.cyxcloud.s3.auth.core.Authentication;
 import io.cyxcloud.s3.auth.core.SigningMethod;
 import io.cyxcloud.s3.policy.core.BucketAccess;
 import io.cyxcloud.s3.policy.core.BucketAcls;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.policy.core.Action;
+import io.cyxcloud.s3.policy.core.BucketAccess;
+import io.cyxcloud.s3.policy.core.BucketAcls;
+import io.cyxcloud.s3.policy.core.BucketPolicy;
+import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import io.cyxcloud.s3.policy.core.GlobalConditionValues;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
 import io.cyxcloud.s3.policy.core.Requester;
@@ -117,7 +123,7 @@ public record RequestAuthorizer(
      * Evaluates the permissions that were deferred until the object lookup.
      *
      * @param objectAcl the object's ACL, or null if it has none
-     * @param tags the object's tags
+     * @param tags the object's tags; null leaves conditions on them for later
      * @param historical whether this is a past state of the object; stale reads are treated the
      *     same way
      */
@@ -125,7 +131,7 @@ public record RequestAuthorizer(
             BucketRow bucket,
             List<RequiredPermission> required,
             @Nullable Acl objectAcl,
-            Map<String, String> tags,
+            @Nullable Map<String, String> tags,
             boolean historical) {
         Requester requester = requester();
         BucketAccess access = access(bucket, requester);
@@ -162,6 +168,24 @@ public record RequestAuthorizer(
         PolicyRequest listing =
                 request(bucket.name(), bucket, requester, RequiredPermission.forListing(""));
         return Sharing.mayUse(access, bucket.name(), requester, listing.values());
+    }
+
+    /**
+     * Returns whether the sender may have the cluster use permissions for them, as a lifecycle rule
+     * does. A Deny prevents that, except in a bucket policy that the sender could replace: on AWS,
+     * owners deny all deletes in order to leave them to a rule.
+     */
+    public boolean mayDelegate(BucketRow bucket, List<RequiredPermission> required) {
+        var replace = new RequiredPermission(Action.PUT_BUCKET_POLICY, null, null, false);
+        return !isDenied(bucket, required)
+                || (allows(bucket, List.of(replace))
+                        && required.stream().noneMatch(one -> identityDenies(bucket, one)));
+    }
+
+    private boolean identityDenies(BucketRow bucket, RequiredPermission permission) {
+        Requester requester = requester();
+        return requester.policies().evaluate(request(bucket.name(), bucket, requester, permission))
+                == Verdict.DENIED;
     }
 
     /** Returns the bucket's ACL settings. */
