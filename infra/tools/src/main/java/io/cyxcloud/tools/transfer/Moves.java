@@ -7,13 +7,11 @@ import io.cyxcloud.jobs.copy.ContentMatch;
 import io.cyxcloud.jobs.copy.FileStamp;
 import io.cyxcloud.jobs.copy.ListedContent;
 import io.cyxcloud.jobs.copy.RemoteVersion;
-import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.core.TransferItem;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -28,7 +26,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Moves files and objects. A source is deleted only after its copy was found to have everything
@@ -39,12 +36,12 @@ public final class Moves {
     private static final int ASIDE_CODE_POINTS_MAX = 57;
 
     private final Transfers transfers;
-    private final S3Endpoint source;
+    private final SourceDeletion deletion;
     private final Map<String, Object> inodeLocks = new ConcurrentHashMap<>();
 
     public Moves(Transfers transfers) {
         this.transfers = transfers;
-        this.source = transfers.source();
+        this.deletion = new SourceDeletion(transfers.source());
     }
 
     /** Moves one file or object. */
@@ -64,7 +61,8 @@ public final class Moves {
      * Moves items from below one location to below another, and reports each failure.
      *
      * @throws OperatorException before any change, if a move would overwrite a source or another
-     *     move's result, or if a source is behind a link to a directory
+     *     move's result, if a source is behind a link to a directory, or if the source's bucket
+     *     cannot delete safely
      */
     public void move(
             TransferLocation from,
@@ -82,6 +80,9 @@ public final class Moves {
                         "a link or the file system may make %s the same file as another; nothing was moved. Use cp, check the files, and then rm"
                                 .formatted(file));
             }
+        }
+        if (from instanceof Remote && !items.isEmpty()) {
+            deletion.requirePossible((Remote) from.resolve(items.getFirst().name()));
         }
         Transfers.forEach(
                 items,
@@ -129,13 +130,14 @@ public final class Moves {
                 if (to instanceof Local) {
                     requireKept(from, lostInFile(before), "cannot be stored in a file");
                 }
+                SourceDeletion.Prepared prepared = deletion.prepare(object);
                 transfers.copyObject(AttributePath.MV, object, before, to, item, progress);
                 // At another store, the condition on a delete covers at most the ETag.
                 if (!before.equals(transfers.read(AttributePath.MV, object, to))) {
                     throw new OperatorException(
                             from + " changed during the copy, and was not deleted");
                 }
-                delete(object, '"' + before.entityTag() + '"');
+                prepared.delete(before);
             }
         }
         progress.fileCompleted();
@@ -215,23 +217,6 @@ public final class Moves {
             throw new OperatorException(
                     "%s was not deleted, because its %s %s. To accept the loss, use cp and then rm"
                             .formatted(from, RemoteVersion.labels(lost), reason));
-        }
-    }
-
-    private void delete(Remote object, @Nullable String etag) {
-        try {
-            source.call(
-                    object.request("DELETE", null)
-                            .withHeaders(etag == null ? Map.of() : Map.of("if-match", etag)),
-                    "");
-        } catch (OperatorException e) {
-            if (etag == null
-                    || RejectedRequestException.statusOf(e)
-                            != HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
-                throw new OperatorException(
-                        "%s was copied, but not deleted: %s".formatted(object, e.getMessage()), e);
-            }
-            delete(object, null);
         }
     }
 }
