@@ -5,10 +5,12 @@ import static io.cyxcloud.jobs.replication.KeyProgress.stateOf;
 import io.cyxcloud.events.object.Attribute;
 import io.cyxcloud.events.value.CurrentAtTarget;
 import io.cyxcloud.events.value.ReplicationStatus;
+import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.jobs.copy.RemoteVersion;
 import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
 import io.cyxcloud.jobs.copy.core.ListingPage;
 import io.cyxcloud.jobs.replication.KeyReplication.Link;
+import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.query.ListedVersion;
 import java.io.IOException;
 import java.util.List;
@@ -53,7 +55,7 @@ final class KeyComparison {
                 : null;
     }
 
-    /** Returns the id of the target's version that this one was migrated from, if there is one. */
+    /** Returns the id of the target's version that a migration made equal to this one, or null. */
     private @Nullable String twinOf(ListedVersion version) throws IOException {
         ListedVersion previous = progress.delivered();
         boolean keepsIds = link.target().keepsIds();
@@ -67,7 +69,15 @@ final class KeyComparison {
         if (atTarget == null || (keepsIds && Twins.isStale(version, previous, atTarget))) {
             atTarget = ListingPage.oldestFirst(link.to().versionsOf(key));
         }
-        return Twins.find(version, previous, atTarget, keepsIds);
+        String twin = Twins.find(version, previous, atTarget, keepsIds);
+        return twin != null && keepsIds && existsHere(twin) ? null : twin;
+    }
+
+    /** An id that both sides have belongs to an original and its replica, however alike others are. */
+    private boolean existsHere(String id) {
+        FoundVersion found =
+                link.metadata().find(link.bucket().bucket(), key, VersionName.parse(id));
+        return found.row() != null || found.marker() != null;
     }
 
     /** Returns whether another store still hides an object whose delete marker was removed here. */

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes a version's twin: the target's version that it was migrated from. A twin has another
- * id but the same time and ETag, and follows the copy of the previous version. Pure.
+ * Recognizes a version's twin: the target's version that it was migrated from or to. A twin has
+ * another id but the same time and ETag, and follows the copy of the previous version. Pure.
  */
 final class Twins {
     private Twins() {}
@@ -26,11 +26,10 @@ final class Twins {
         if (previous != null && previous.sequence() >= version.sequence()) {
             return false;
         }
-        // A migration from CyxCloud has its times from listings, in whole seconds. All markers
-        // are alike, so two sides that deleted a key in one second must not be taken for twins.
+        // All markers are alike, so two sides that deleted a key in one second must not be taken
+        // for twins.
         return !keepsIds
-                || (version.modifiedMs() % 1_000 == 0
-                        && stateOf(version).status() != ReplicationStatus.REPLICA
+                || (stateOf(version).status() != ReplicationStatus.REPLICA
                         && (!version.deleteMarker() || previous == null || hasTwin(previous)));
     }
 

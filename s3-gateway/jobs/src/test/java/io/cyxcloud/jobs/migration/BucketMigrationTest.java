@@ -13,11 +13,9 @@ import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.RequestOrigin;
-import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.api.StreamReader;
-import io.cyxcloud.ingest.api.StreamWriter;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.jobs.MemoryGateway;
 import io.cyxcloud.jobs.engine.JobSecrets;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.migration.core.MigrationFinding;
@@ -30,17 +28,10 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.client.QuotaDocument;
 import io.cyxcloud.s3.S3Gateway;
-import io.cyxcloud.s3.auth.core.Credential;
-import io.cyxcloud.s3.auth.core.Credentials;
-import io.cyxcloud.s3.config.GatewayConfig;
-import io.cyxcloud.s3.http.Probes;
-import io.cyxcloud.s3.protocol.core.Owner;
 import io.cyxcloud.s3.request.ImportHeaders;
 import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +50,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Migrates into a gateway over in-memory metadata. All objects are small enough to be inline. */
 class BucketMigrationTest {
     private static final String JOB = JobKind.MIGRATION.id(BUCKET);
-    private static final Credential ROOT = Credential.root("key", "secret", "root", "root");
     private static final String ENCRYPTION =
             """
             <ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault>
@@ -81,7 +71,7 @@ class BucketMigrationTest {
     void start(@TempDir Path directory) throws IOException {
         FileKeyProvider master = FileKeyProvider.open(directory.resolve("kek"));
         keys =
-                stub(
+                MemoryGateway.stub(
                         KeyRing.class,
                         (_, method, arguments) ->
                                 method.getName().equals("named")
@@ -91,31 +81,7 @@ class BucketMigrationTest {
                                         : method.invoke(master, arguments));
         minio = new FakeMinio();
         sources = new ReadThroughSources(metadata, new JobSecrets(keys), this::connect);
-        InvocationHandler unused =
-                (self, method, _) -> method.getReturnType().isInstance(self) ? self : null;
-        gateway =
-                S3Gateway.start(
-                        GatewayConfig.of("127.0.0.1", 0, ROOT),
-                        new Credentials() {
-                            @Override
-                            public Optional<Credential> find(String accessKey) {
-                                return Optional.of(ROOT);
-                            }
-
-                            @Override
-                            public Owner owner(String ownerId) {
-                                return new Owner(ownerId, ownerId);
-                            }
-                        },
-                        metadata,
-                        stub(StreamWriter.class, unused),
-                        stub(StreamReader.class, unused),
-                        new InlineBodies(keys),
-                        null,
-                        _ -> {},
-                        null,
-                        Probes.NONE,
-                        (_, row) -> attached(row));
+        gateway = MemoryGateway.start(metadata, keys, (_, row) -> attached(row));
         client = connect();
         client.call(S3Request.of("PUT", BUCKET, ""));
         bucket = metadata.bucket(BUCKET).orElseThrow().bucket();
@@ -342,14 +308,7 @@ class BucketMigrationTest {
     }
 
     private RawS3Client connect() {
-        return new RemoteStore(
-                        "http://127.0.0.1:" + gateway.port(),
-                        "us-east-1",
-                        "key",
-                        "secret",
-                        null,
-                        null)
-                .open();
+        return MemoryGateway.connect(gateway);
     }
 
     private static S3Request request(String method, String key) {
@@ -371,10 +330,5 @@ class BucketMigrationTest {
 
     private void write(String key, String content) throws IOException {
         client.call(request("PUT", key), content.getBytes(UTF_8));
-    }
-
-    private static <T> T stub(Class<T> type, InvocationHandler handler) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 }

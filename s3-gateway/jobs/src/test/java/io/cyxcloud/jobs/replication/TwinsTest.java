@@ -31,9 +31,9 @@ class TwinsTest {
     }
 
     @Test
-    void atCyxCloudOnlyMigratedVersionsWithoutAReplicaHaveTwins() {
+    void atCyxCloudOnlyOriginalsWithoutAReplicaHaveTwins() {
         String id = FIRST.name().text();
-        assertThat(Twins.isPossible(version(1, 5_001), null, true)).isFalse();
+        assertThat(Twins.isPossible(version(1, 5_001), null, true)).isTrue();
         ListedVersion marker = version(2, 5_000, true);
         assertThat(Twins.isPossible(marker, received(FIRST, "a"), true)).isTrue();
         assertThat(Twins.isPossible(marker, received(FIRST, id), true)).isFalse();

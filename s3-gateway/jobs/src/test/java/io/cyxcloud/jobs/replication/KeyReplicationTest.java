@@ -1,0 +1,168 @@
+package io.cyxcloud.jobs.replication;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
+import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.jobs.MemoryGateway;
+import io.cyxcloud.jobs.copy.RemoteBucket;
+import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
+import io.cyxcloud.jobs.migration.BucketMigration;
+import io.cyxcloud.jobs.migration.RunLedger;
+import io.cyxcloud.jobs.migration.core.MigrationProgress;
+import io.cyxcloud.jobs.migration.core.RunMode;
+import io.cyxcloud.jobs.s3client.http.RawS3Client;
+import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.VersionsQuery;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.s3.S3Gateway;
+import io.cyxcloud.s3.replication.core.ReplicationRules;
+import io.cyxcloud.s3.request.ReadThrough;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Replicates one key between two buckets of a gateway over in-memory metadata. */
+class KeyReplicationTest {
+    private static final String FROM = "from";
+    private static final String TO = "target";
+    private static final String RULES =
+            """
+            <ReplicationConfiguration><Role/><Rule><Priority>1</Priority><Status>Enabled</Status>
+            <Filter/><DeleteMarkerReplication><Status>Enabled</Status></DeleteMarkerReplication>
+            <ExistingObjectReplication><Status>Enabled</Status></ExistingObjectReplication>
+            <Destination><Bucket>arn:aws:s3:::target</Bucket></Destination></Rule>
+            </ReplicationConfiguration>\
+            """;
+
+    private final Metadata metadata = new InMemoryPlacement().metadata();
+    private final RunLedger ledger = new RunLedger(FROM, MigrationProgress.START, _ -> {}, _ -> {});
+    private ReplicationTarget target = new ReplicationTarget("first", TO, true);
+    @AutoClose private S3Gateway gateway;
+    @AutoClose private RawS3Client client;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        FileKeyProvider master = FileKeyProvider.open(directory.resolve("kek"));
+        KeyRing keys =
+                MemoryGateway.stub(
+                        KeyRing.class, (_, method, arguments) -> method.invoke(master, arguments));
+        gateway = MemoryGateway.start(metadata, keys, ReadThrough.NONE);
+        client = MemoryGateway.connect(gateway);
+        for (String bucket : List.of(FROM, TO)) {
+            client.call(S3Request.of("PUT", bucket, ""));
+            setVersioning(bucket, "Enabled");
+        }
+    }
+
+    @Test
+    void replicatingInTheDirectionOfAMigrationDoublesNothing() throws IOException {
+        put(FROM, "1");
+        client.call(S3Request.of("DELETE", FROM, "k"));
+        put(FROM, "1");
+        put(FROM, "1");
+        migrate();
+        List<ListedKeyVersion> migrated = versions(TO);
+        put(FROM, "2");
+        addRules();
+
+        replicate(Scope.DELIVERED);
+        replicate(Scope.DELIVERED);
+
+        assertThat(versions(TO)).hasSize(5);
+        assertThat(versions(TO).stream().skip(1).map(ListedKeyVersion::id))
+                .containsExactlyElementsOf(migrated.stream().map(ListedKeyVersion::id).toList());
+        assertThat(exceptions()).isEmpty();
+    }
+
+    @Test
+    void theReplicaOfAnEqualVersionIsNoTwin() throws IOException {
+        put(FROM, "1");
+        put(FROM, "1");
+        addRules();
+        replicate(Scope.DELIVERED);
+        client.call(S3Request.of("DELETE", TO, "k").with("versionId", versions(TO).getLast().id()));
+        target = new ReplicationTarget("second", TO, true);
+
+        replicate(Scope.DELIVERED);
+
+        assertThat(versions(TO)).isEqualTo(versions(FROM));
+    }
+
+    private void migrate() throws IOException {
+        new BucketMigration(client, FROM, client, TO, RunMode.COPY, false, ledger).run();
+    }
+
+    private void addRules() {
+        var _ =
+                metadata.execute(
+                        new ConfigureBucket(
+                                new CommandId(UUID.randomUUID()),
+                                FROM,
+                                BucketSetting.REPLICATION,
+                                Bytes.copyOf(RULES.getBytes(UTF_8)),
+                                System.currentTimeMillis(),
+                                row(FROM).bucket()));
+        assertThat(metadata.rules(FROM).orElseThrow().replicated()).isTrue();
+    }
+
+    private void replicate(Scope scope) throws IOException {
+        var link =
+                new KeyReplication.Link(
+                        metadata,
+                        row(FROM),
+                        target,
+                        metadata.setting(FROM, BucketSetting.REPLICATION).orElseThrow(),
+                        ReplicationRules.parse(RULES.getBytes(UTF_8)),
+                        remote(FROM),
+                        remote(TO),
+                        ledger);
+        var _ = new KeyReplication(link, "k", scope).run(0);
+    }
+
+    private List<String> exceptions() {
+        return metadata
+                .versions(new VersionsQuery(row(FROM).bucket(), "", "", "", null, 100))
+                .entries()
+                .stream()
+                .map(one -> KeyProgress.stateOf(one).difference())
+                .filter(text -> !text.isEmpty())
+                .toList();
+    }
+
+    private BucketRow row(String bucket) {
+        return metadata.bucket(bucket).orElseThrow();
+    }
+
+    private RemoteBucket remote(String bucket) {
+        return new RemoteBucket(client, bucket, true, false);
+    }
+
+    private List<ListedKeyVersion> versions(String bucket) throws IOException {
+        return remote(bucket).versionsOf("k");
+    }
+
+    private void put(String bucket, String content) throws IOException {
+        client.call(S3Request.of("PUT", bucket, "k"), content.getBytes(UTF_8));
+    }
+
+    private void setVersioning(String bucket, String status) throws IOException {
+        client.call(
+                S3Request.of("PUT", bucket, "").with("versioning", ""),
+                "<VersioningConfiguration><Status>%s</Status></VersioningConfiguration>"
+                        .formatted(status)
+                        .getBytes(UTF_8));
+    }
+}
