@@ -47,7 +47,12 @@ final class KeyComparison {
         }
         String twin = twinOf(version);
         if (twin != null) {
-            progress.received(version, ReplicationStatus.PENDING, twin);
+            // If the version has never changed here, any difference was made at the target.
+            boolean isUnchanged = stateOf(version).revision() == 0;
+            progress.received(
+                    version,
+                    isUnchanged ? ReplicationStatus.COMPLETED : ReplicationStatus.PENDING,
+                    twin);
             return twin;
         }
         return link.target().keepsIds() && scope.includes(Scope.DELIVERED)

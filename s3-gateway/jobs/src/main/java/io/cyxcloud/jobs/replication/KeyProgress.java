@@ -80,10 +80,12 @@ final class KeyProgress {
                 ReplicationState.NONE.with(ReplicationStatus.PENDING, stateOf(version).revision()));
     }
 
+    /** A completed version stays completed, so that a later comparison sends nothing. */
     void except(ListedVersion version, String reason) {
+        boolean isCompleted = stateOf(updated(version)).status() == ReplicationStatus.COMPLETED;
         conclude(
                 version,
-                ReplicationStatus.FAILED,
+                isCompleted ? ReplicationStatus.COMPLETED : ReplicationStatus.FAILED,
                 reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)),
                 CurrentAtTarget.ASSUMED);
     }

@@ -111,9 +111,12 @@ final class KeyReplication {
                         && cause instanceof UncopyableVersionException uncopyable
                         && uncopyable.isLossAtTarget();
         boolean isPermanent = Refusals.isPermanent(cause) && !awaitsSettings;
-        // A replica cannot be queued, so the comparison must not pass it.
-        if (Thread.currentThread().isInterrupted()
-                || (stateOf(version).status() == ReplicationStatus.REPLICA && !isPermanent)) {
+        // A replica cannot be queued. Nor can a completed version, because the next attempt would
+        // send its attributes over those of its copy. So the comparison must not pass them.
+        ReplicationStatus status = stateOf(progress.updated(version)).status();
+        boolean isComparedOnly =
+                status == ReplicationStatus.REPLICA || status == ReplicationStatus.COMPLETED;
+        if (Thread.currentThread().isInterrupted() || (isComparedOnly && !isPermanent)) {
             throw new IOException(key + ": " + cause.getMessage(), cause);
         }
         BucketMigration.probe(link.from().client(), link.from().name());
@@ -223,7 +226,7 @@ final class KeyReplication {
             Optional<Set<Attribute>> changed =
                     comparison.isReplaced(version, known)
                             ? Optional.of(Set.of())
-                            : writer.update(version, known);
+                            : writer.update(progress.updated(version), known);
             if (changed.isPresent()) {
                 progress.received(version, ReplicationStatus.COMPLETED, known);
                 comparison.check(version, known, isReplica ? Set.of() : changed.get());

@@ -2,6 +2,7 @@ package io.cyxcloud.jobs.replication;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketSetting;
@@ -22,13 +23,18 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.s3.S3Gateway;
+import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.replication.core.ReplicationRules;
 import io.cyxcloud.s3.request.ReadThrough;
+import io.cyxcloud.s3.tagging.core.Tagging;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +55,7 @@ class KeyReplicationTest {
 
     private final Metadata metadata = new InMemoryPlacement().metadata();
     private final RunLedger ledger = new RunLedger(FROM, MigrationProgress.START, _ -> {}, _ -> {});
+    private final AtomicBoolean failsNextRead = new AtomicBoolean();
     private ReplicationTarget target = new ReplicationTarget("first", TO, true);
     @AutoClose private S3Gateway gateway;
     @AutoClose private RawS3Client client;
@@ -59,7 +66,14 @@ class KeyReplicationTest {
         KeyRing keys =
                 MemoryGateway.stub(
                         KeyRing.class, (_, method, arguments) -> method.invoke(master, arguments));
-        gateway = MemoryGateway.start(metadata, keys, ReadThrough.NONE);
+        ReadThrough failing =
+                (_, _) -> {
+                    if (failsNextRead.getAndSet(false)) {
+                        throw S3Error.SERVICE_UNAVAILABLE.failure();
+                    }
+                    return Optional.empty();
+                };
+        gateway = MemoryGateway.start(metadata, keys, failing);
         client = MemoryGateway.connect(gateway);
         for (String bucket : List.of(FROM, TO)) {
             client.call(S3Request.of("PUT", bucket, ""));
@@ -99,6 +113,51 @@ class KeyReplicationTest {
         replicate(Scope.DELIVERED);
 
         assertThat(versions(TO)).isEqualTo(versions(FROM));
+    }
+
+    @Test
+    void aRetryDuringAResyncKeepsTheTagsOfTheTarget() throws IOException {
+        addRules();
+        put(FROM, "1");
+        replicate(Scope.PENDING);
+        tag(TO, "there");
+        failsNextRead.set(true);
+
+        assertThatThrownBy(() -> replicate(Scope.DELIVERED)).hasMessageContaining("HTTP 5");
+        replicate(Scope.QUEUED);
+        replicate(Scope.DELIVERED);
+
+        assertThat(tags(TO)).contains("there");
+        assertThat(exceptions()).containsExactly("its copy differs in the tags");
+    }
+
+    @Test
+    void aTwinKeepsItsTagsUntilTheyChangeHere() throws IOException {
+        put(FROM, "1");
+        migrate();
+        tag(TO, "there");
+        addRules();
+
+        replicate(Scope.DELIVERED);
+        assertThat(tags(TO)).contains("there");
+        assertThat(exceptions()).containsExactly("its copy differs in the tags");
+
+        tag(FROM, "here");
+        replicate(Scope.PENDING);
+        assertThat(tags(TO)).contains("here");
+        assertThat(exceptions()).isEmpty();
+    }
+
+    @Test
+    void aTwinGetsTheTagsThatChangedBeforeTheReplication() throws IOException {
+        put(FROM, "1");
+        migrate();
+        tag(FROM, "here");
+        addRules();
+
+        replicate(Scope.DELIVERED);
+
+        assertThat(tags(TO)).contains("here");
     }
 
     private void migrate() throws IOException {
@@ -156,6 +215,16 @@ class KeyReplicationTest {
 
     private void put(String bucket, String content) throws IOException {
         client.call(S3Request.of("PUT", bucket, "k"), content.getBytes(UTF_8));
+    }
+
+    private void tag(String bucket, String value) throws IOException {
+        client.call(
+                S3Request.of("PUT", bucket, "k").with("tagging", ""),
+                Tagging.document(Map.of("t", value)).getBytes(UTF_8));
+    }
+
+    private String tags(String bucket) throws IOException {
+        return new String(client.read(S3Request.of("GET", bucket, "k").with("tagging", "")), UTF_8);
     }
 
     private void setVersioning(String bucket, String status) throws IOException {
