@@ -177,6 +177,14 @@ record ReplicaWriter(KeyReplication.Link link) {
             requireLeadingSlashes();
         }
         ListedKeyVersion current = current(key);
+        // Without versioning, a marker or a copy would replace the target's null version.
+        if (current != null
+                && (version.deleteMarker()
+                        || current.id() == null
+                        || current.id().equals(VersionName.NULL_TEXT))
+                && !link.to().isVersioningEnabled()) {
+            throw new ProtocolException("versioning must be enabled at the target");
+        }
         if (version.deleteMarker()) {
             onReceipt.accept(hide(key, current));
             return;

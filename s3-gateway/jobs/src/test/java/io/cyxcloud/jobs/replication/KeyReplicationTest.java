@@ -39,6 +39,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicates one key between two buckets of a gateway over in-memory metadata. */
 class KeyReplicationTest {
@@ -158,6 +160,24 @@ class KeyReplicationTest {
         replicate(Scope.DELIVERED);
 
         assertThat(tags(TO)).contains("here");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWriteAtAnotherStoreWithoutVersioningIsNotReplaced(boolean isMarker) throws IOException {
+        target = new ReplicationTarget("other", TO, false);
+        setVersioning(TO, "Suspended");
+        put(TO, "there");
+        List<ListedKeyVersion> before = versions(TO);
+        addRules();
+        client.call(S3Request.of(isMarker ? "DELETE" : "PUT", FROM, "k"));
+
+        replicate(Scope.PENDING);
+        assertThat(versions(TO)).isEqualTo(before);
+
+        setVersioning(TO, "Enabled");
+        replicate(Scope.QUEUED);
+        assertThat(versions(TO)).hasSize(2);
     }
 
     private void migrate() throws IOException {
