@@ -46,6 +46,19 @@ public sealed interface WriteCondition {
             @Nullable String etag,
             @Nullable ReplicaOrigin replica)
             implements WriteCondition {
+        /** Why an import that {@link #mayBePurged} is rejected. */
+        public static final String PURGED =
+                "x-cyx-import-time: the key was purged in the target bucket after this version was written";
+
+        /**
+         * A purge keeps no trace of its versions, so any that is older may be one of them.
+         *
+         * @param purgedMs the time of the key's latest purge in Unix ms, or 0 if there was none
+         */
+        public static boolean mayBePurged(long modifiedMs, long purgedMs) {
+            return purgedMs > 0 && modifiedMs <= purgedMs;
+        }
+
         /** Sets {@code replica} to null. */
         public Imported(@Nullable VersionName after, String afterEtag, @Nullable String etag) {
             this(after, afterEtag, etag, null);

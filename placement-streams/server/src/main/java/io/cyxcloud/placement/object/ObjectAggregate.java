@@ -157,11 +157,6 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
                     ClaimDecider.amend(
                             decision, loaded, write, writer, tables.claims().isClaimed(write));
         }
-        if (writer == Writer.MIGRATION && sent instanceof ForKey write) {
-            decision =
-                    ClaimDecider.guardPurged(
-                            decision, history.purgedMs(write.bucket(), write.key()));
-        }
         List<ObjectEvent> events = decision.events();
         ObjectState before = tables.withRemovedAnnotations(command, loaded, events);
 

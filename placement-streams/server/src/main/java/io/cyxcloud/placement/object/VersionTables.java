@@ -155,7 +155,7 @@ public final class VersionTables {
                             List.of(), Set.of(), 0, List.of(removed), List.of(), List.of());
         }
         boolean isRestore = command instanceof CommitObject commit && commit.restoredFromMs() > 0;
-        return isRestore || ReplicationDecider.originOf(command) != null
+        return isRestore || ReplicationDecider.importOf(command) != null
                 ? new KeyHistory(List.of(), Set.of(), history.purgedMs(bucket, key))
                 : KeyHistory.UNKNOWN;
     }

@@ -8,6 +8,7 @@ import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.object.WriteCondition.Imported;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.model.MapStore;
@@ -42,6 +43,26 @@ class HistoryTablesTest {
         assertThat(versionAt("a", 200)).isEqualTo(2);
         assertThat(versionAt("a", 299)).isEqualTo(2);
         assertThat(versionAt("a", 300)).isZero();
+    }
+
+    @Test
+    void anImportMustBeNewerThanThePurgeOfItsKey() {
+        apply(100, inline(1, "a"));
+        apply(
+                500,
+                new PurgeObject(
+                        Given.command(2), Given.BUCKET, "a", null, "", false, RequestOrigin.UNKNOWN));
+        for (long modifiedMs : List.of(500L, 501L)) {
+            ObjectCommand command =
+                    CommitObject.withoutAnnotations(
+                            Given.command(3),
+                            Given.BUCKET,
+                            "a",
+                            Given.version(3, 5).withModifiedMs(modifiedMs),
+                            new Imported(null, "", null));
+            assertThat(ObjectDecider.decide(tables.load(command), command, 600).events().isEmpty())
+                    .isEqualTo(modifiedMs == 500);
+        }
     }
 
     @Test

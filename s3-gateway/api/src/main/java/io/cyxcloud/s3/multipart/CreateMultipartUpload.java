@@ -13,6 +13,7 @@ import io.cyxcloud.s3.object.RequestedAttributes;
 import io.cyxcloud.s3.protocol.core.ObjectNames;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
 import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.ImportHeaders;
 import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
@@ -26,6 +27,7 @@ public final class CreateMultipartUpload implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {
         ObjectNames.checkKey(call.key());
+        ImportHeaders.requireNotPurged(call);
         BodyEncryption key = BodyEncryption.ofNew(call);
         ObjectAttributes attributes = RequestedAttributes.of(call, key);
         Map<String, String> responseHeaders = new TreeMap<>(key.responseHeaders());

@@ -41,6 +41,7 @@ public final class PutObject implements OperationHandler {
 
         WriteCondition condition =
                 ImportHeaders.condition(call, Parameters.writeCondition(call.headers()));
+        ImportHeaders.requireNotPurged(call);
         BodyEncryption key = BodyEncryption.ofNew(call);
         ObjectAttributes attributes = RequestedAttributes.of(call, key);
         Backend backend = key.backendForWrite(call, attributes);

@@ -93,6 +93,19 @@ public final class ImportHeaders {
         }
     }
 
+    /**
+     * Rejects an import that may be a purged version, before any of it reaches the log or a disk.
+     * The partition repeats the check, but only after the command has been appended.
+     */
+    public static void requireNotPurged(S3Call call) {
+        if (call.headers().has(TIME)
+                && WriteCondition.Imported.mayBePurged(
+                        modifiedMs(call),
+                        call.backend().metadata().purgedMs(call.bucket(), call.key()))) {
+            throw S3Error.INVALID_ARGUMENT.failure(WriteCondition.Imported.PURGED);
+        }
+    }
+
     /** Returns the time of a write whose {@link #condition} is valid, in Unix ms. */
     public static long modifiedMs(S3Call call) {
         String time = call.headers().first(TIME);

@@ -10,6 +10,7 @@ import io.cyxcloud.s3.lock.core.LockParser;
 import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
 import io.cyxcloud.s3.protocol.core.StorageClasses;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
+import io.cyxcloud.s3.request.ImportHeaders;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -71,10 +72,13 @@ record ObjectUpload(
                     parts.getFirst());
         }
         S3Request post = target.request("POST", key);
-        String id =
-                target.client()
-                        .callXml(post.with("uploads", "").withHeaders(creation), new byte[0])
-                        .required("UploadId");
+        S3Request start = post.with("uploads", "").withHeaders(creation);
+        String importTime = commit.get(ImportHeaders.TIME);
+        if (importTime != null) {
+            // The target then rejects a purged version before it logs the attributes and parts.
+            start = start.withHeaders(Map.of(ImportHeaders.TIME, importTime));
+        }
+        String id = target.client().callXml(start, new byte[0]).required("UploadId");
         context.uploads().put(id, key);
         try {
             Written written =

@@ -153,7 +153,9 @@ record ReplicaWriter(KeyReplication.Link link) {
                                             ImportHeaders.REPLICA,
                                             version.sequence() + " " + id));
         } catch (RejectedRequestException e) {
-            if (e.status() != 412 || update(version, id).isEmpty()) {
+            // A purge of another version also rejects a replica that exists.
+            boolean mayExist = e.status() == 412 || e.code().equals("InvalidArgument");
+            if (!mayExist || update(version, id).isEmpty()) {
                 throw e;
             }
         }

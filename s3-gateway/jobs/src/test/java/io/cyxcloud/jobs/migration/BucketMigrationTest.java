@@ -190,7 +190,7 @@ class BucketMigrationTest {
         assertThat(problems(RunMode.COPY).get("k")).contains("purged");
         assertThat(problems(RunMode.VERIFY_METADATA).get("k")).contains("purged");
         var old = Map.of(ImportHeaders.TIME, "2020-01-01T00:00:00Z", ImportHeaders.AFTER, "none");
-        assertThat(status(request("PUT", "k").withHeaders(old))).isEqualTo(412);
+        assertThat(status(request("PUT", "k").withHeaders(old))).isEqualTo(400);
         assertThat(status(request("GET", "k"))).isEqualTo(404);
         attach();
         assertThat(status(request("GET", "k"))).isEqualTo(404);

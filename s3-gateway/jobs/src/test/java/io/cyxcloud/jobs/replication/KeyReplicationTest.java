@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.jobs.MemoryGateway;
@@ -25,6 +28,7 @@ import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.s3.S3Gateway;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.replication.core.ReplicationRules;
+import io.cyxcloud.s3.request.ImportHeaders;
 import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.tagging.core.Tagging;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
@@ -34,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,6 +63,7 @@ class KeyReplicationTest {
     private final Metadata metadata = new InMemoryPlacement().metadata();
     private final RunLedger ledger = new RunLedger(FROM, MigrationProgress.START, _ -> {}, _ -> {});
     private final AtomicBoolean failsNextRead = new AtomicBoolean();
+    private final List<ForKey> commands = new CopyOnWriteArrayList<>();
     private ReplicationTarget target = new ReplicationTarget("first", TO, true);
     @AutoClose private S3Gateway gateway;
     @AutoClose private RawS3Client client;
@@ -75,7 +81,7 @@ class KeyReplicationTest {
                     }
                     return Optional.empty();
                 };
-        gateway = MemoryGateway.start(metadata, keys, failing);
+        gateway = MemoryGateway.start(recording(metadata), keys, failing);
         client = MemoryGateway.connect(gateway);
         for (String bucket : List.of(FROM, TO)) {
             client.call(S3Request.of("PUT", bucket, ""));
@@ -180,6 +186,30 @@ class KeyReplicationTest {
         assertThat(versions(TO)).hasSize(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nothingOfAPurgedReplicaReachesTheLogAgain(boolean inParts) throws IOException {
+        addRules();
+        // An object with such an ETag is copied with a multipart upload.
+        var imported =
+                Map.of(
+                        ImportHeaders.TIME, "2020-01-01T00:00:00Z",
+                        ImportHeaders.AFTER, "none",
+                        ImportHeaders.ETAG, inParts ? "e-2" : "e");
+        client.call(S3Request.of("PUT", FROM, "k").withHeaders(imported), new byte[1]);
+        put(TO, "1");
+        assertThat(commands).isNotEmpty();
+        var id = new CommandId(UUID.randomUUID());
+        metadata.execute(
+                new PurgeObject(id, row(TO).bucket(), "k", null, "", false, RequestOrigin.UNKNOWN));
+        commands.clear();
+
+        replicate(Scope.DELIVERED);
+
+        assertThat(commands).isEmpty();
+        assertThat(exceptions()).singleElement().asString().contains("was purged");
+    }
+
     private void migrate() throws IOException {
         new BucketMigration(client, FROM, client, TO, RunMode.COPY, false, ledger).run();
     }
@@ -245,6 +275,19 @@ class KeyReplicationTest {
 
     private String tags(String bucket) throws IOException {
         return new String(client.read(S3Request.of("GET", bucket, "k").with("tagging", "")), UTF_8);
+    }
+
+    /** Returns a view that records the commands about keys. */
+    private Metadata recording(Metadata real) {
+        return MemoryGateway.stub(
+                Metadata.class,
+                (_, method, arguments) -> {
+                    if (arguments != null && arguments[0] instanceof ForKey command) {
+                        commands.add(command);
+                    }
+                    Object result = method.invoke(real, arguments);
+                    return result instanceof Metadata view ? recording(view) : result;
+                });
     }
 
     private void setVersioning(String bucket, String status) throws IOException {

@@ -4,7 +4,6 @@ import io.cyxcloud.events.checksum.ClaimBaseline;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.KeyClaimed;
-import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
@@ -49,25 +48,6 @@ public final class ClaimDecider {
         List<ObjectEvent> events = new ArrayList<>(decision.events());
         events.add(new KeyClaimed(write.bucket(), write.key(), baseline(state), write.origin()));
         return new Decision<>(events, decision.reply());
-    }
-
-    /**
-     * Rejects the import of a version that is older than its key's latest purge. The purge keeps no
-     * trace of its versions, so any of them may be this one.
-     */
-    public static Decision<ObjectEvent, ObjectReply> guardPurged(
-            Decision<ObjectEvent, ObjectReply> decision, long purgedMs) {
-        boolean predatesPurge =
-                purgedMs > 0
-                        && decision.events().stream()
-                                .anyMatch(event ->
-                                        event instanceof ObjectCommitted committed
-                                                && committed.version().modifiedMs() <= purgedMs);
-        return predatesPurge
-                ? ObjectDecider.rejected(
-                        Rejection.PRECONDITION_FAILED,
-                        "x-cyx-import-time: the key was purged after that time")
-                : decision;
     }
 
     private static String baseline(ObjectState state) {

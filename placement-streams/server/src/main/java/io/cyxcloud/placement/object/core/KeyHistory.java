@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     it was changed or became current again. Holds at most {@link PurgeDecider#ROWS_MAX} + 1 rows
  * @param purged the versions to remove from the history
  * @param purgedMs the log time of the key's latest purge in Unix ms, or 0 if there was none; loaded
- *     for restores and replicas
+ *     for restores and imports
  * @param removed removed versions with inline or packed bodies: all of them, without inline bytes,
  *     for a purge, and the named one for a relocation
  * @param formerPacks the packs that the key's versions were relocated from, loaded for purges

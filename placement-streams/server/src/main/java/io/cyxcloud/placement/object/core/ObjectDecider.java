@@ -97,8 +97,11 @@ public final class ObjectDecider {
             case ForClone _ ->
                     throw new IllegalArgumentException("CloneDecider decides " + command);
             case ForKey forKey ->
-                    ReplicationDecider.placeReplica(
-                            state, forKey, decideForKey(state, forKey, logMs));
+                    ReplicationDecider.guardPurged(
+                            state,
+                            forKey,
+                            ReplicationDecider.placeReplica(
+                                    state, forKey, decideForKey(state, forKey, logMs)));
         };
     }
 

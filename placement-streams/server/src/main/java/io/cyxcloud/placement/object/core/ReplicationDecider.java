@@ -87,6 +87,22 @@ public final class ReplicationDecider {
         return imported == null ? null : imported.replica();
     }
 
+    /** Rejects an import or a replica that may bring a purged version back. */
+    static Decision<ObjectEvent, ObjectReply> guardPurged(
+            ObjectState state, ForKey command, Decision<ObjectEvent, ObjectReply> decision) {
+        boolean mayBePurged =
+                importOf(command) != null
+                        && decision.events().stream()
+                                .anyMatch(event ->
+                                        event instanceof ObjectCommitted committed
+                                                && WriteCondition.Imported.mayBePurged(
+                                                        committed.version().modifiedMs(),
+                                                        state.history().purgedMs()));
+        return mayBePurged
+                ? rejected(Rejection.INVALID_ARGUMENT, WriteCondition.Imported.PURGED)
+                : decision;
+    }
+
     /**
      * Moves the version that a decision creates to the position of its original, if it is a
      * replica. It keeps its own id, which must be unique in this cluster.
@@ -125,13 +141,6 @@ public final class ReplicationDecider {
                                 + other.name()
                                 + " has the id or the position of the replica; delete it first");
             }
-        }
-        // A purge keeps no trace of its versions, so any that is older may be one of them.
-        long purgedMs = state.history().purgedMs();
-        if (added instanceof ObjectRow && purgedMs > 0 && added.modifiedMs() <= purgedMs) {
-            return rejected(
-                    Rejection.INVALID_ARGUMENT,
-                    "the key was purged at the target after this version was written");
         }
         List<ObjectEvent> events = new ArrayList<>(decision.events());
         events.set(0, movedTo(created, sequence, origin.name() instanceof NullVersion));

@@ -290,7 +290,7 @@ final class ObjectApi {
                             "CreateMultipartUpload",
                             "POST /b/k?uploads",
                             Operation.CREATE_MULTIPART_UPLOAD,
-                            NEW_OBJECT.implemented("x-amz-checksum-type")),
+                            NEW_OBJECT.implemented("x-amz-checksum-type x-cyx-import-time")),
                     implemented(
                             "UploadPart",
                             "PUT /b/k?uploadId={id}&partNumber={n}",
