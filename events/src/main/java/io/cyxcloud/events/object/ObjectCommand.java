@@ -768,8 +768,8 @@ public sealed interface ObjectCommand {
     /**
      * Removes a batch of a bucket's claims in one partition, after its read-through was cancelled.
      *
-     * @param epoch that of the cancelled job. Nothing is removed once a write of a later epoch was
-     *     announced
+     * @param epoch that of the cancelled job. No claim is removed once a write of a later epoch has
+     *     made one
      */
     record ReleaseClaims(CommandId commandId, BucketId bucket, long epoch) implements ForBucket {}
 

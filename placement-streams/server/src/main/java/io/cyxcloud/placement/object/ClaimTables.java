@@ -19,15 +19,37 @@ import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
  * Stores one partition's claims, and the announced writes that are not decided yet. See {@link
  * ClaimDecider}. Confined to the task's thread.
  */
-record ClaimTables(Rows rows) {
+record ClaimTables(Rows rows, HistoryTables history) {
     /** Bounds the work of one command. Its sender repeats it until no claim is left. */
     private static final int DROPPED_PER_COMMAND_MAX = 5_000;
+
+    /**
+     * An announcement whose write never arrives expires as history does, but this much later, so
+     * that no trim removes it while its sender still retries.
+     */
+    private static final long ANNOUNCEMENT_MS_MIN = 3_600_000;
+
+    /** The value of an announcement's row. */
+    private record Announced(boolean claims, long epoch) {
+        static Announced decode(byte[] row) {
+            return new Announced(row[0] == 1, ByteBuffer.wrap(row).getLong(1));
+        }
+
+        byte[] encode() {
+            return ByteBuffer.allocate(1 + Long.BYTES)
+                    .put((byte) (claims ? 1 : 0))
+                    .putLong(epoch)
+                    .array();
+        }
+    }
 
     Writer writerOf(ObjectCommand command) {
         if (!(command instanceof ForKey write)) {
@@ -36,7 +58,7 @@ record ClaimTables(Rows rows) {
         WriteCondition.Imported imported = ReplicationDecider.importOf(write);
         byte[] announced = rows.findBytes(announcement(write));
         if (announced != null) {
-            return announced[0] == 1 ? Writer.CLIENT : Writer.MIGRATION;
+            return Announced.decode(announced).claims() ? Writer.CLIENT : Writer.MIGRATION;
         }
         return imported != null && imported.replica() == null ? Writer.MIGRATION : Writer.OTHER;
     }
@@ -60,7 +82,7 @@ record ClaimTables(Rows rows) {
     }
 
     /** Records an announcement, ends one with its write, or releases claims. */
-    void store(ObjectCommand command, Writer writer, ObjectReply reply) {
+    void store(ObjectCommand command, Writer writer, ObjectReply reply, CommandTimestamp at) {
         // The sender repeats a command after these rejections, with the same id.
         if (reply instanceof ObjectRejected rejected
                 && (rejected.reason() == Rejection.WRITES_PAUSED
@@ -68,37 +90,56 @@ record ClaimTables(Rows rows) {
             return;
         }
         switch (command) {
-            case AnnounceWrite announce -> announce(announce);
-            case ReleaseClaims release when epoch(release.bucket()) <= release.epoch() -> {
-                dropBatch(ObjectKeys.ofPrefix('c', release.bucket(), ""));
-                dropBatch(ObjectKeys.ofPrefix('d', release.bucket(), ""));
-            }
-            case ForKey write
-                    when writer != Writer.OTHER && rows.findBytes(announcement(write)) != null ->
-                    rows.drop(announcement(write));
+            case AnnounceWrite announce ->
+                    history.retain(
+                            ObjectKeys.announcedWrite(
+                                    announce.bucket(), announce.key(), announce.write()),
+                            new Announced(announce.claims(), announce.epoch()).encode(),
+                            new CommandTimestamp(at.timeMs() + ANNOUNCEMENT_MS_MIN, at.offset()));
+            case ReleaseClaims release -> release(release);
+            case ForKey write when writer != Writer.OTHER -> endAnnouncement(write);
             default -> {}
         }
     }
 
-    private void announce(AnnounceWrite announce) {
-        rows.putBytes(
-                ObjectKeys.announcedWrite(announce.bucket(), announce.key(), announce.write()),
-                new byte[] {(byte) (announce.claims() ? 1 : 0)});
-        if (announce.epoch() > epoch(announce.bucket())) {
+    private void endAnnouncement(ForKey write) {
+        byte[] row = rows.findBytes(announcement(write));
+        if (row == null) {
+            return;
+        }
+        rows.drop(announcement(write));
+        long epoch = Announced.decode(row).epoch();
+        if (epoch > claimedEpoch(write.bucket()) && isClaimed(write)) {
             rows.putBytes(
-                    ObjectKeys.announcedEpoch(announce.bucket()),
-                    ByteBuffer.allocate(Long.BYTES).putLong(announce.epoch()).array());
+                    ObjectKeys.claimedEpoch(write.bucket()),
+                    ByteBuffer.allocate(Long.BYTES).putLong(epoch).array());
         }
     }
 
-    private long epoch(BucketId bucket) {
-        byte[] epoch = rows.findBytes(ObjectKeys.announcedEpoch(bucket));
+    /** A late command leaves the announcements and the claims of a later migration. */
+    private void release(ReleaseClaims release) {
+        BucketId bucket = release.bucket();
+        dropBatch(
+                ObjectKeys.ofPrefix('d', bucket, ""),
+                row -> Announced.decode(row).epoch() <= release.epoch());
+        if (claimedEpoch(bucket) <= release.epoch()) {
+            Bytes claims = ObjectKeys.ofPrefix('c', bucket, "");
+            dropBatch(claims, _ -> true);
+            if (rows.isEmpty(claims)) {
+                rows.drop(ObjectKeys.claimedEpoch(bucket));
+            }
+        }
+    }
+
+    private long claimedEpoch(BucketId bucket) {
+        byte[] epoch = rows.findBytes(ObjectKeys.claimedEpoch(bucket));
         return epoch == null ? 0 : ByteBuffer.wrap(epoch).getLong();
     }
 
-    private void dropBatch(Bytes prefix) {
-        rows.list(prefix, StoreKeys.after(prefix), DROPPED_PER_COMMAND_MAX, (key, _) -> key)
-                .forEach(rows::drop);
+    private void dropBatch(Bytes prefix, Predicate<byte[]> isDropped) {
+        rows.list(prefix, StoreKeys.after(prefix), DROPPED_PER_COMMAND_MAX, Map::entry).stream()
+                .filter(row -> isDropped.test(row.getValue()))
+                .forEach(row -> rows.drop(row.getKey()));
     }
 
     private static Bytes announcement(ForKey write) {

@@ -190,7 +190,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         long historyMs = decided.clock().historyMs();
         clones.apply(command, decided.before(), decided.events(), effects);
         storeForPurges(decided, effects.at());
-        tables.claims().store(command, decided.writer(), decided.reply());
+        tables.claims().store(command, decided.writer(), decided.reply(), effects.at());
         references.add(effects.streamEvents());
         // Write the time before the rows that depend on it. Readers use the opposite order.
         clocks.store(decided.clock());

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * 'D'  bucket(16)                                 position of the sweep of a snapshot or fork
  * 'E'  offset(8)                                  purge that no purge pass has completed yet
  * 'F'                                             history time of the latest fence for copies
- * 'G'  bucket(16)                                 highest epoch of an announced write
+ * 'G'  bucket(16)                                 highest epoch of the claims in 'c', if any exist
  * 'K'                                             log time's distance from the brokers' clock
  * 'L'  bucket(16)                                 lifecycle configuration
  * 'N'  bucket(16)                                 notification configuration
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * 'b'  bucket(16) escaped-key version(16)         id of the annotation with a name, and the
  *      name-hash(16)                              time at which it was written
  * 'c'  bucket(16) escaped-key                     baseline of a key changed during a read-through
- * 'd'  bucket(16) escaped-key command(16)         announced write; 1 if it claims the key
+ * 'd'  bucket(16) escaped-key command(16)         announced write: 1 if it claims, and its epoch(8)
  * 'e'  bucket(16) escaped-key sequence(8)         the key's object at the cuts since the previous
  *                                                 entry and up to this one; no value if it had none
  * 'h'  bucket(16) escaped-key version(16)         removed annotation; its text is in 'j'
@@ -73,7 +73,7 @@ import org.jspecify.annotations.Nullable;
  *                                                 first
  * 'w'  bucket(16) escaped-key                     key that a fork no longer inherits; no value, or
  *                                                 the id of the object that a purge left it
- * 'x'  until(8) row-key                           expiry index for 'h' and 'j' to 'm'; no value
+ * 'x'  until(8) row-key                           expiry index for 'd', 'h', 'j' to 'm'; no value
  * 'y'                                             history expiry cutoff, Unix ms
  * </pre>
  *
@@ -395,7 +395,7 @@ final class ObjectKeys {
         return new KeyBuilder('d').uuid(bucket.value()).escaped(key).uuid(write.value()).key();
     }
 
-    static Bytes announcedEpoch(BucketId bucket) {
+    static Bytes claimedEpoch(BucketId bucket) {
         return new KeyBuilder('G').uuid(bucket.value()).key();
     }
 

@@ -239,7 +239,7 @@ public final class ObjectTables {
     }
 
     ClaimTables claims() {
-        return new ClaimTables(rows);
+        return new ClaimTables(rows, versions.history());
     }
 
     public VersionTables versions() {
