@@ -272,6 +272,9 @@ public interface Metadata extends AutoCloseable {
     /** Returns the log time of a key's latest purge in Unix ms, or 0 if there was none. */
     long purgedMs(BucketId bucket, String key);
 
+    /** Returns a page of the purged keys. Each has its {@link #purgedMs} as its time. */
+    ObjectPage purgedKeys(ListQuery query);
+
     /** Removes a batch of claims in every partition. */
     void releaseClaims(ObjectCommand.ReleaseClaims command);
 

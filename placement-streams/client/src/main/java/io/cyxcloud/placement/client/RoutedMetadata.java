@@ -60,6 +60,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListClaims;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListPurges;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListUploads;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListVersions;
 import io.cyxcloud.placement.api.query.MetadataResponse;
@@ -513,6 +514,11 @@ public final class RoutedMetadata implements Metadata {
     @Override
     public ObjectPage claims(ListQuery query) {
         return listOnce(ListClaims::new, query, Deadline.in(deadline)).value();
+    }
+
+    @Override
+    public ObjectPage purgedKeys(ListQuery query) {
+        return listOnce(ListPurges::new, query, Deadline.in(deadline)).value();
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.listing.core.Listing.Item;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,6 +142,19 @@ public final class ObjectScan {
                 (key, row) -> {
                     String baseline = new String(row, StandardCharsets.UTF_8);
                     return new Item<>(key, null, new ListedObject(key, 0, baseline, 0, ""));
+                });
+    }
+
+    /** Lists the purged keys, as objects with the times of their latest purges. */
+    Listing<ListedObject> purgedKeys(ListQuery query) {
+        return escaped(
+                'X',
+                0,
+                query,
+                INCLUDE_ALL,
+                (key, row) -> {
+                    long purgedMs = ByteBuffer.wrap(row).getLong();
+                    return new Item<>(key, null, new ListedObject(key, 0, "", purgedMs, ""));
                 });
     }
 

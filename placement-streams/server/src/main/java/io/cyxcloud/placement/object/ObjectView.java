@@ -346,6 +346,11 @@ public final class ObjectView implements PartitionView {
         return open.read(() -> scan.claims(query));
     }
 
+    /** Lists the purged keys, as objects with the times of their latest purges. */
+    public Listing<ListedObject> purgedKeys(ListQuery query) {
+        return open.read(() -> scan.purgedKeys(query));
+    }
+
     public UnreplicatedResponse unreplicated(FindUnreplicated find) {
         return open.readAtomically(() -> new ReplicationQueue(rows).page(find));
     }

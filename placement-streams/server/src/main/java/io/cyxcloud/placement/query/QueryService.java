@@ -47,6 +47,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindUsers;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListClaims;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListPurges;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListUploads;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.ReencodingQuery;
@@ -201,6 +202,7 @@ public final class QueryService implements MetadataRoute {
                         FindClones _,
                         FindCloneSpace _,
                         ListClaims _,
+                        ListPurges _,
                         FindUnreplicated _,
                         FindParts _,
                         FindKeyUses _,
@@ -381,6 +383,8 @@ public final class QueryService implements MetadataRoute {
             case FindCloneSpace find -> view.cloneSpace(find);
             case ListClaims list ->
                     new ObjectPageResponse(ListingPages.page(view.claims(list.query())), null);
+            case ListPurges list ->
+                    new ObjectPageResponse(ListingPages.page(view.purgedKeys(list.query())), null);
             case FindStoredSize find -> new StoredSizeResponse(view.size(find.buckets()));
             case ListObjectsAsOf list ->
                     awaitLogTimePast(list.timeMs(), view, wait)

@@ -187,7 +187,9 @@ record AttachedSource(
 
     @Override
     public ObjectPage list(ListQuery query) {
-        return new MergedListing(this::listRemote, metadata::claims, metadata::list).page(query);
+        return new MergedListing(
+                        this::listRemote, metadata::claims, metadata::purgedKeys, metadata::list)
+                .page(query);
     }
 
     private ObjectPage listRemote(ListQuery query) {

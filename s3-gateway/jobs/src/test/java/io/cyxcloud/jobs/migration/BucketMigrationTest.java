@@ -198,6 +198,19 @@ class BucketMigrationTest {
     }
 
     @Test
+    void aReadThroughListsNoPurgedVersion() throws IOException {
+        List.of("d/k", "k", "other", "rewritten").forEach(key -> minio.put(key, "old"));
+        assertThat(problems(RunMode.COPY)).isEmpty();
+        List.of("d/k", "k", "rewritten").forEach(this::purge);
+        write("rewritten", "longer");
+        attach();
+
+        assertThat(client.readXml(request("GET", "")).all("Contents"))
+                .map(one -> one.childText("Key") + " " + one.childText("Size"))
+                .containsExactly("other 3", "rewritten 6");
+    }
+
+    @Test
     void aWithheldVersionDoesNotDeleteWhatWasWrittenAfterThePurge() throws IOException {
         minio.put("k", "erased");
         assertThat(problems(RunMode.COPY)).isEmpty();

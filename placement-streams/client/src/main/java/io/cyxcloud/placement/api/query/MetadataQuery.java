@@ -503,6 +503,13 @@ public sealed interface MetadataQuery {
     record ListClaims(int partition, ListQuery query) implements ObjectTableQuery {}
 
     /**
+     * Requests a page of the keys that have been purged.
+     *
+     * @param query the page
+     */
+    record ListPurges(int partition, ListQuery query) implements ObjectTableQuery {}
+
+    /**
      * Requests a page of the versions of a bucket that await replication, oldest first.
      *
      * @param after the previous page's cursor; empty for the first page

@@ -38,6 +38,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindUsers;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListClaims;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListPurges;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListUploads;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.ReencodingQuery;
@@ -143,6 +144,7 @@ final class InstanceClient implements AutoCloseable {
                     FindClones _,
                     FindCloneSpace _,
                     ListClaims _,
+                    ListPurges _,
                     FindUnreplicated _,
                     FindKeyUses _,
                     FindBuckets _,

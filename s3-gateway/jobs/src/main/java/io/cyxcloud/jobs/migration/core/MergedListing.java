@@ -20,11 +20,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists a bucket that reads through: the source's keys that are not claimed, and the local ones
- * that are.
+ * that are. A key whose object at the source is older than its purge here counts as claimed.
  */
 public record MergedListing(
         Function<ListQuery, ObjectPage> source,
         Function<ListQuery, ObjectPage> claims,
+        Function<ListQuery, ObjectPage> purges,
         Function<ListQuery, ObjectPage> local) {
     /** A request for one key must not take a round trip for each deleted key that it skips. */
     private static final int FETCHED_MIN = 100;
@@ -55,15 +56,22 @@ public record MergedListing(
         // A key is copied before it is claimed, so the local page must be the newer of the two.
         ObjectPage claimedPage = claims.apply(query);
         Map<String, Item<ListedObject>> claimed = byKey(claimedPage);
-        ObjectPage own = claimed.isEmpty() ? ObjectPage.EMPTY : local.apply(query);
         ObjectPage remote = source.apply(query);
+        NavigableMap<String, Item<ListedObject>> all = byKey(remote);
+        ObjectPage purged = purges.apply(query);
+        byKey(purged)
+                .forEach((key, purge) -> {
+                    if (isWithheld(all.get(key), purge)) {
+                        claimed.putIfAbsent(key, purge);
+                    }
+                });
+        ObjectPage own = claimed.isEmpty() ? ObjectPage.EMPTY : local.apply(query);
         String end =
-                Stream.of(claimedPage, own, remote)
+                Stream.of(claimedPage, purged, own, remote)
                         .filter(ObjectPage::truncated)
                         .map(ObjectPage::nextStartAfter)
                         .min(Listing::compareUtf8)
                         .orElse(null);
-        NavigableMap<String, Item<ListedObject>> all = byKey(remote);
         all.putAll(claimed);
         Map<String, Item<ListedObject>> written = byKey(own);
         for (Item<ListedObject> item : (end == null ? all : all.headMap(end, true)).values()) {
@@ -80,6 +88,16 @@ public record MergedListing(
             }
         }
         return end;
+    }
+
+    /** Returns whether a purge withholds the source's object, or may empty its common prefix. */
+    private static boolean isWithheld(@Nullable Item<ListedObject> remote, Item<ListedObject> purge) {
+        if (remote == null) {
+            return false;
+        }
+        ListedObject object = remote.entry();
+        ListedObject latest = purge.entry();
+        return object == null || latest == null || object.modifiedMs() <= latest.modifiedMs();
     }
 
     private static NavigableMap<String, Item<ListedObject>> byKey(ObjectPage page) {

@@ -28,12 +28,13 @@ final class MergedListingTest {
     private static final BucketId BUCKET = new BucketId(new UUID(1, 1));
 
     @RepeatedTest(20)
-    void listsTheSourceExceptForClaimedKeys() {
+    void listsTheSourceExceptForClaimedAndPurgedKeys() {
         long seed = Seeds.next();
         Random random = new Random(seed);
         SortedMap<String, String> source = new TreeMap<>();
         SortedMap<String, String> local = new TreeMap<>();
         SortedMap<String, String> claims = new TreeMap<>();
+        SortedMap<String, String> purges = new TreeMap<>();
         SortedMap<String, String> expected = new TreeMap<>();
         for (int i = 0; i < 400; i++) {
             String key = (random.nextBoolean() ? random.nextInt(100) + "/" : "") + i;
@@ -42,18 +43,23 @@ final class MergedListingTest {
                 claims.put(key, "");
             }
             if (random.nextBoolean()) {
-                source.put(key, "old");
+                source.put(key, random.nextBoolean() ? "old" : "rewritten");
             }
+            if (random.nextBoolean()) {
+                purges.put(key, "purge");
+            }
+            boolean isWithheld = purges.containsKey(key) && "old".equals(source.get(key));
             if (random.nextInt(3) == 0) {
                 local.put(key, "new");
             }
-            Optional.ofNullable((isClaimed ? local : source).get(key))
+            Optional.ofNullable((isClaimed || isWithheld ? local : source).get(key))
                     .ifPresent(etag -> expected.put(key, etag));
         }
         var merged =
                 new MergedListing(
                         query -> list(source, query),
                         query -> list(claims, query),
+                        query -> list(purges, query),
                         query -> list(local, query));
         var first =
                 new ListQuery(
@@ -79,6 +85,7 @@ final class MergedListingTest {
                 .hasMessageContaining("d.0 after d/1");
     }
 
+    /** An object's time is the length of its ETag. */
     private static ObjectPage list(SortedMap<String, String> objects, ListQuery query) {
         List<Listing.Item<ListedObject>> items = new ArrayList<>();
         objects.forEach((key, etag) -> {
@@ -88,7 +95,9 @@ final class MergedListingTest {
                         new Listing.Item<>(
                                 name,
                                 null,
-                                name.equals(key) ? new ListedObject(key, 0, etag, 0, "") : null));
+                                name.equals(key)
+                                        ? new ListedObject(key, 0, etag, etag.length(), "")
+                                        : null));
             }
         });
         return ListingPages.page(
