@@ -274,6 +274,11 @@ record AttachedSource(
                 bucket.name(),
                 migration.plan().endpoint(),
                 cause.getMessage());
+        if (cause instanceof RejectedRequestException refused
+                && refused.code().equals(S3Error.QUOTA_EXCEEDED.code())) {
+            return S3Error.QUOTA_EXCEEDED.failure(
+                    "The key must first be copied from the migration's source, which would exceed the quota.");
+        }
         if (mayPass(cause)) {
             return S3Error.SERVICE_UNAVAILABLE.failure(
                     "The bucket is being migrated, and its source cannot be read. The gateway's log has the cause.");

@@ -3,6 +3,7 @@ package io.cyxcloud.jobs.migration;
 import static io.cyxcloud.jobs.migration.FakeMinio.BUCKET;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobRow;
@@ -179,6 +180,23 @@ class BucketMigrationTest {
         assertThat(status(request("GET", "k"))).isEqualTo(409);
         minio.failWith(500);
         assertThat(status(request("GET", "k"))).isEqualTo(503);
+    }
+
+    @Test
+    void withAFullQuotaTheSourceServesReadsAndAChangeNamesTheQuota() throws IOException {
+        minio.put("k", "larger than the quota");
+        LocalBucket.of(metadata, keys, BUCKET).limitSize(5);
+        attach();
+
+        assertThat(read("k")).isEqualTo("larger than the quota");
+        for (S3Request one :
+                List.of(
+                        request("PUT", "k"),
+                        request("DELETE", "k"),
+                        request("GET", "k").with("tagging", ""))) {
+            assertThatThrownBy(() -> client.call(one))
+                    .hasMessageStartingWith("HTTP 403 QuotaExceeded");
+        }
     }
 
     @Test
