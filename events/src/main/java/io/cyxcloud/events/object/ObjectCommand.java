@@ -564,31 +564,6 @@ public sealed interface ObjectCommand {
         public CompleteUpload {
             parts = List.copyOf(parts);
         }
-
-        /** Creates the command without an origin or listed checksums. */
-        public CompleteUpload(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                UploadId upload,
-                VersionId version,
-                List<PartReference> parts,
-                WriteCondition condition,
-                long atMs,
-                @Nullable String checksum) {
-            this(
-                    commandId,
-                    bucket,
-                    key,
-                    upload,
-                    version,
-                    parts,
-                    condition,
-                    atMs,
-                    checksum,
-                    RequestOrigin.UNKNOWN,
-                    Bytes.EMPTY);
-        }
     }
 
     record AbortUpload(

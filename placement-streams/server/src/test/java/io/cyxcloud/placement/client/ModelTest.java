@@ -18,7 +18,9 @@ import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteCondition.IfAbsent;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.api.NoSuchBucketException;
@@ -281,7 +283,9 @@ class ModelTest {
                                             .toList(),
                                     new Always(),
                                     1,
-                                    null);
+                                    null,
+                                    RequestOrigin.UNKNOWN,
+                                    Bytes.EMPTY);
                     ObjectReply reply = metadata.execute(complete);
                     if (parts.isEmpty()) {
                         assertRejected(reply, Rejection.INVALID_ARGUMENT);

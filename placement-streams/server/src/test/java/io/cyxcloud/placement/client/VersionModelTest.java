@@ -28,6 +28,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.LockMode;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
@@ -357,7 +358,9 @@ class VersionModelTest {
                         List.of(new PartReference(1, part.etag())),
                         condition,
                         nowMs,
-                        null);
+                        null,
+                        RequestOrigin.UNKNOWN,
+                        Bytes.EMPTY);
         ObjectReply reply = metadata.execute(complete);
         Rejection expectedRejection = violation(bucket.current(key), condition);
         if (expectedRejection == null
@@ -405,7 +408,9 @@ class VersionModelTest {
                         List.of(new PartReference(partNumber, first.parts().getFirst().etag())),
                         first.condition(),
                         nowMs,
-                        null));
+                        null,
+                        RequestOrigin.UNKNOWN,
+                        Bytes.EMPTY));
     }
 
     private void delete(Bucket bucket, String key, WriteCondition condition) {

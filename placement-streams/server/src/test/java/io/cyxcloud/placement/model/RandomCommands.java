@@ -28,6 +28,7 @@ import io.cyxcloud.events.object.ObjectCommand.UnfenceBucket;
 import io.cyxcloud.events.object.PartReference;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteCondition.IfAbsent;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.LockMode;
 import io.cyxcloud.events.value.RequestOrigin;
@@ -168,7 +169,9 @@ public final class RandomCommands {
                             List.of(new PartReference(1, Given.etag(random.nextInt(2)))),
                             new Always(),
                             number,
-                            null);
+                            null,
+                            RequestOrigin.UNKNOWN,
+                            Bytes.EMPTY);
             case 8 -> new AbortUpload(id, Given.BUCKET, key, upload, number);
             case 9 ->
                     random.nextInt(5) == 0

@@ -13,7 +13,9 @@ import io.cyxcloud.events.object.PartReference;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteCondition.IfAbsent;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
@@ -72,7 +74,9 @@ class UploadIndexesTest {
                         parts,
                         condition,
                         1,
-                        null));
+                        null,
+                        RequestOrigin.UNKNOWN,
+                        Bytes.EMPTY));
     }
 
     private void delete() {

@@ -31,12 +31,12 @@ final class KeyComparison {
     /** The key's versions at the target, oldest first, once they have been listed. */
     private @Nullable List<ListedKeyVersion> atTarget;
 
-    KeyComparison(Link link, String key, Scope scope, KeyProgress progress) {
+    KeyComparison(Link link, String key, Scope scope, KeyProgress progress, ReplicaWriter writer) {
         this.link = link;
         this.key = key;
         this.scope = scope;
         this.progress = progress;
-        this.writer = new ReplicaWriter(link);
+        this.writer = writer;
     }
 
     /** Returns the id that a version's copy has if it exists, or null if none has been written. */

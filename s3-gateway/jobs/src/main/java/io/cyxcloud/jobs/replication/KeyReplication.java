@@ -63,7 +63,7 @@ final class KeyReplication {
         this.scope = scope;
         this.writer = new ReplicaWriter(link);
         this.progress = new KeyProgress(link, key);
-        this.comparison = new KeyComparison(link, key, scope, progress);
+        this.comparison = new KeyComparison(link, key, scope, progress, writer);
     }
 
     /**
@@ -233,7 +233,7 @@ final class KeyReplication {
                 return;
             }
             if (!scope.includes(Scope.DELIVERED)) {
-                // It may have been erased there, which a change of its attributes must not undo.
+                // It may have been purged there, which a change of its attributes must not undo.
                 progress.except(version, "its copy was deleted at the target");
                 return;
             }

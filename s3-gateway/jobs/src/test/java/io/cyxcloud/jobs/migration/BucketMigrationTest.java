@@ -201,7 +201,7 @@ class BucketMigrationTest {
 
     @Test
     void nothingBringsAPurgedVersionBack() throws IOException {
-        minio.put("k", "erased");
+        minio.put("k", "purged");
         assertThat(problems(RunMode.COPY)).isEmpty();
         purge("k");
 
@@ -230,7 +230,7 @@ class BucketMigrationTest {
 
     @Test
     void aWithheldVersionDoesNotDeleteWhatWasWrittenAfterThePurge() throws IOException {
-        minio.put("k", "erased");
+        minio.put("k", "purged");
         assertThat(problems(RunMode.COPY)).isEmpty();
         purge("k");
         write("k", "new");
@@ -244,7 +244,7 @@ class BucketMigrationTest {
 
     @Test
     void aPurgeKeepsAClaimButNoDigestOfTheContent() throws IOException {
-        minio.put("k", "erased");
+        minio.put("k", "purged");
         attach();
         client.call(request("DELETE", "k").with("tagging", ""));
         jobs.update(JOB, job -> new Migration(job).detached(JobState.FINISHED));

@@ -385,7 +385,9 @@ class ObjectDeciderTest {
                 c.parts(),
                 c.condition(),
                 c.atMs(),
-                checksum);
+                checksum,
+                RequestOrigin.UNKNOWN,
+                Bytes.EMPTY);
     }
 
     @Test
@@ -408,7 +410,9 @@ class ObjectDeciderTest {
                         List.of(new PartReference(1, etag(12))),
                         new Always(),
                         99,
-                        null);
+                        null,
+                        RequestOrigin.UNKNOWN,
+                        Bytes.EMPTY);
         assertRejected(when(state, wrongEtag), Rejection.INVALID_PART);
     }
 
@@ -477,6 +481,8 @@ class ObjectDeciderTest {
                 Arrays.stream(numbers).mapToObj(n -> new PartReference(n, etag(10 + n))).toList(),
                 new Always(),
                 99,
-                null);
+                null,
+                RequestOrigin.UNKNOWN,
+                Bytes.EMPTY);
     }
 }

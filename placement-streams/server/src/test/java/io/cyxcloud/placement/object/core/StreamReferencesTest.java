@@ -18,6 +18,7 @@ import io.cyxcloud.events.object.PartReference;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteCondition.IfAbsent;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.RequestOrigin;
@@ -94,7 +95,9 @@ class StreamReferencesTest {
                                 .toList(),
                         new Always(),
                         5,
-                        null));
+                        null,
+                        RequestOrigin.UNKNOWN,
+                        Bytes.EMPTY));
     }
 
     private static OwnerId upload() {
