@@ -20,6 +20,7 @@ from clientchecks.harness import (
     run,
     write,
 )
+from clientchecks.system.large import large_object_checks
 from clientchecks.system.policies import PolicyComparison
 from clientchecks.system.replication import replication_checks
 from clientchecks.system.stores import ROOT, SECRET, Store, eventually, program, repeating
@@ -62,6 +63,8 @@ def migration_checks(work):
             with Store(boto3, "minio", work) as source:
                 check("migration: at least as fast as rclone", FromMinio(source, target).speed)
         target.kill()
+    if LONG:
+        large_object_checks(boto3, work)
 
 
 class Migration:

@@ -6,6 +6,7 @@ import http.client
 import json
 import os
 import random
+import shutil
 import threading
 import time
 import urllib.request
@@ -61,13 +62,17 @@ def program(name):
 
 
 class Store(contextlib.ExitStack):
-    """A server on loopback: "cyxcloud", "minio" or "seaweedfs". It stops on exit."""
+    """A server on loopback: "cyxcloud", "minio" or "seaweedfs". It stops on exit.
 
-    def __init__(self, boto3, kind, work, *flags):
+    The first two use TLS if `tls` is a result of `issue_certificate`. `admin` then does not work.
+    """
+
+    def __init__(self, boto3, kind, work, *flags, tls=(None, None, None)):
         super().__init__()
         self.flags = flags
+        self.authority, self.certificate, self.key = tls
         self.boto3, self.kind, self.port = boto3, kind, free_port()
-        self.endpoint = f"http://127.0.0.1:{self.port}"
+        self.endpoint = f"{'https' if self.authority else 'http'}://127.0.0.1:{self.port}"
         self.directory = os.path.join(work, f"{kind}-{self.port}")
         os.makedirs(self.directory)
         self.s3 = self.client(ROOT, SECRET)
@@ -84,6 +89,7 @@ class Store(contextlib.ExitStack):
             "s3",
             "us-east-1",
             endpoint_url=self.endpoint,
+            verify=self.authority,
             aws_access_key_id=key,
             aws_secret_access_key=secret,
             config=Config(signature_version="s3v4", retries={"max_attempts": 0}),
@@ -127,11 +133,19 @@ class Store(contextlib.ExitStack):
     def _cyxcloud(self):
         env = {"CYXCLOUD_ROOT_ACCESS_KEY": ROOT, "CYXCLOUD_ROOT_SECRET_KEY": SECRET}
         options = ["--address=127.0.0.1", f"--port={self.port}", f"--set=machine.port={self.first_port}", self.directory]
+        if self.authority:
+            options += [f"--set=gateway.tlsCertificate={self.certificate}", f"--set=gateway.tlsKey={self.key}"]
         return [CYXCLOUD, "server", *options], env | SERVER_ENV
 
     def _minio(self):
         env = {"ROOT_USER": ROOT, "ROOT_PASSWORD": SECRET, "CI_CD": "on", "UPDATE": "off", "BROWSER": "off"}
         command = [program("minio"), *self.flags, "server", f"--address=127.0.0.1:{self.port}"]
+        if self.authority:
+            certificates = self.directory + ".certs"
+            os.makedirs(certificates, exist_ok=True)
+            shutil.copy(self.certificate, os.path.join(certificates, "public.crt"))
+            shutil.copy(self.key, os.path.join(certificates, "private.key"))
+            command.append(f"--certs-dir={certificates}")
         return [*command, self.directory], {f"MINIO_{name}": value for name, value in env.items()}
 
     def _seaweedfs(self):
