@@ -564,31 +564,6 @@ public sealed interface ObjectCommand {
         public CompleteUpload {
             parts = List.copyOf(parts);
         }
-
-        /** Creates the command without an origin or listed checksums. */
-        public CompleteUpload(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                UploadId upload,
-                VersionId version,
-                List<PartReference> parts,
-                WriteCondition condition,
-                long atMs,
-                @Nullable String checksum) {
-            this(
-                    commandId,
-                    bucket,
-                    key,
-                    upload,
-                    version,
-                    parts,
-                    condition,
-                    atMs,
-                    checksum,
-                    RequestOrigin.UNKNOWN,
-                    Bytes.EMPTY);
-        }
     }
 
     record AbortUpload(
@@ -768,8 +743,8 @@ public sealed interface ObjectCommand {
     /**
      * Removes a batch of a bucket's claims in one partition, after its read-through was cancelled.
      *
-     * @param epoch that of the cancelled job. Nothing is removed once a write of a later epoch was
-     *     announced
+     * @param epoch that of the cancelled job. No claim is removed once a write of a later epoch has
+     *     made one
      */
     record ReleaseClaims(CommandId commandId, BucketId bucket, long epoch) implements ForBucket {}
 

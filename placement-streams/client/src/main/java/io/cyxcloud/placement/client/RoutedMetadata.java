@@ -58,6 +58,10 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListClaims;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListPurges;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListUploads;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListVersions;
+import io.cyxcloud.placement.api.query.MetadataResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.AnnotationsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
@@ -504,6 +508,11 @@ public final class RoutedMetadata implements Metadata {
     @Override
     public ObjectPage claims(ListQuery query) {
         return merged.listOnce(ListClaims::new, query, Deadline.in(deadline)).value();
+    }
+
+    @Override
+    public ObjectPage purgedKeys(ListQuery query) {
+        return merged.listOnce(ListPurges::new, query, Deadline.in(deadline)).value();
     }
 
     @Override

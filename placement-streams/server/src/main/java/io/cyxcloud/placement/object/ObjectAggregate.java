@@ -157,11 +157,6 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
                     ClaimDecider.amend(
                             decision, loaded, write, writer, tables.claims().isClaimed(write));
         }
-        if (writer == Writer.MIGRATION && sent instanceof ForKey write) {
-            decision =
-                    ClaimDecider.guardPurged(
-                            decision, history.purgedMs(write.bucket(), write.key()));
-        }
         List<ObjectEvent> events = decision.events();
         ObjectState before = tables.withRemovedAnnotations(command, loaded, events);
 
@@ -195,7 +190,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         long historyMs = decided.clock().historyMs();
         clones.apply(command, decided.before(), decided.events(), effects);
         storeForPurges(decided, effects.at());
-        tables.claims().store(command, decided.writer(), decided.reply());
+        tables.claims().store(command, decided.writer(), decided.reply(), effects.at());
         references.add(effects.streamEvents());
         // Write the time before the rows that depend on it. Readers use the opposite order.
         clocks.store(decided.clock());

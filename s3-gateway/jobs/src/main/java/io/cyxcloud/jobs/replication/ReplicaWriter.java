@@ -153,7 +153,9 @@ record ReplicaWriter(KeyReplication.Link link) {
                                             ImportHeaders.REPLICA,
                                             version.sequence() + " " + id));
         } catch (RejectedRequestException e) {
-            if (e.status() != 412 || update(version, id).isEmpty()) {
+            // A purge of another version also rejects a replica that exists.
+            boolean mayExist = e.status() == 412 || e.code().equals("InvalidArgument");
+            if (!mayExist || update(version, id).isEmpty()) {
                 throw e;
             }
         }
@@ -177,6 +179,14 @@ record ReplicaWriter(KeyReplication.Link link) {
             requireLeadingSlashes();
         }
         ListedKeyVersion current = current(key);
+        // Without versioning, a marker or a copy would replace the target's null version.
+        if (current != null
+                && (version.deleteMarker()
+                        || current.id() == null
+                        || current.id().equals(VersionName.NULL_TEXT))
+                && !link.to().isVersioningEnabled()) {
+            throw new ProtocolException("versioning must be enabled at the target");
+        }
         if (version.deleteMarker()) {
             onReceipt.accept(hide(key, current));
             return;

@@ -1,0 +1,300 @@
+package io.cyxcloud.jobs.replication;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
+import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.jobs.MemoryGateway;
+import io.cyxcloud.jobs.copy.RemoteBucket;
+import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
+import io.cyxcloud.jobs.migration.BucketMigration;
+import io.cyxcloud.jobs.migration.RunLedger;
+import io.cyxcloud.jobs.migration.core.MigrationProgress;
+import io.cyxcloud.jobs.migration.core.RunMode;
+import io.cyxcloud.jobs.s3client.http.RawS3Client;
+import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.VersionsQuery;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.s3.S3Gateway;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.replication.core.ReplicationRules;
+import io.cyxcloud.s3.request.ImportHeaders;
+import io.cyxcloud.s3.request.ReadThrough;
+import io.cyxcloud.s3.tagging.core.Tagging;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Replicates one key between two buckets of a gateway over in-memory metadata. */
+class KeyReplicationTest {
+    private static final String FROM = "from";
+    private static final String TO = "target";
+    private static final String RULES =
+            """
+            <ReplicationConfiguration><Role/><Rule><Priority>1</Priority><Status>Enabled</Status>
+            <Filter/><DeleteMarkerReplication><Status>Enabled</Status></DeleteMarkerReplication>
+            <ExistingObjectReplication><Status>Enabled</Status></ExistingObjectReplication>
+            <Destination><Bucket>arn:aws:s3:::target</Bucket></Destination></Rule>
+            </ReplicationConfiguration>\
+            """;
+
+    private final Metadata metadata = new InMemoryPlacement().metadata();
+    private final RunLedger ledger = new RunLedger(FROM, MigrationProgress.START, _ -> {}, _ -> {});
+    private final AtomicBoolean failsNextRead = new AtomicBoolean();
+    private final List<ForKey> commands = new CopyOnWriteArrayList<>();
+    private ReplicationTarget target = new ReplicationTarget("first", TO, true);
+    @AutoClose private S3Gateway gateway;
+    @AutoClose private RawS3Client client;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        FileKeyProvider master = FileKeyProvider.open(directory.resolve("kek"));
+        KeyRing keys =
+                MemoryGateway.stub(
+                        KeyRing.class, (_, method, arguments) -> method.invoke(master, arguments));
+        ReadThrough failing =
+                (_, _) -> {
+                    if (failsNextRead.getAndSet(false)) {
+                        throw S3Error.SERVICE_UNAVAILABLE.failure();
+                    }
+                    return Optional.empty();
+                };
+        gateway = MemoryGateway.start(recording(metadata), keys, failing);
+        client = MemoryGateway.connect(gateway);
+        for (String bucket : List.of(FROM, TO)) {
+            client.call(S3Request.of("PUT", bucket, ""));
+            setVersioning(bucket, "Enabled");
+        }
+    }
+
+    @Test
+    void replicatingInTheDirectionOfAMigrationDoublesNothing() throws IOException {
+        put(FROM, "1");
+        client.call(S3Request.of("DELETE", FROM, "k"));
+        put(FROM, "1");
+        put(FROM, "1");
+        migrate();
+        List<ListedKeyVersion> migrated = versions(TO);
+        put(FROM, "2");
+        addRules();
+
+        replicate(Scope.DELIVERED);
+        replicate(Scope.DELIVERED);
+
+        assertThat(versions(TO)).hasSize(5);
+        assertThat(versions(TO).stream().skip(1).map(ListedKeyVersion::id))
+                .containsExactlyElementsOf(migrated.stream().map(ListedKeyVersion::id).toList());
+        assertThat(exceptions()).isEmpty();
+    }
+
+    @Test
+    void theReplicaOfAnEqualVersionIsNoTwin() throws IOException {
+        put(FROM, "1");
+        put(FROM, "1");
+        addRules();
+        replicate(Scope.DELIVERED);
+        client.call(S3Request.of("DELETE", TO, "k").with("versionId", versions(TO).getLast().id()));
+        target = new ReplicationTarget("second", TO, true);
+
+        replicate(Scope.DELIVERED);
+
+        assertThat(versions(TO)).isEqualTo(versions(FROM));
+    }
+
+    @Test
+    void aRetryDuringAResyncKeepsTheTagsOfTheTarget() throws IOException {
+        addRules();
+        put(FROM, "1");
+        replicate(Scope.PENDING);
+        tag(TO, "there");
+        failsNextRead.set(true);
+
+        assertThatThrownBy(() -> replicate(Scope.DELIVERED)).hasMessageContaining("HTTP 5");
+        replicate(Scope.QUEUED);
+        replicate(Scope.DELIVERED);
+
+        assertThat(tags(TO)).contains("there");
+        assertThat(exceptions()).containsExactly("its copy differs in the tags");
+    }
+
+    @Test
+    void aTwinKeepsItsTagsUntilTheyChangeHere() throws IOException {
+        put(FROM, "1");
+        migrate();
+        tag(TO, "there");
+        addRules();
+
+        replicate(Scope.DELIVERED);
+        assertThat(tags(TO)).contains("there");
+        assertThat(exceptions()).containsExactly("its copy differs in the tags");
+
+        tag(FROM, "here");
+        replicate(Scope.PENDING);
+        assertThat(tags(TO)).contains("here");
+        assertThat(exceptions()).isEmpty();
+    }
+
+    @Test
+    void aTwinGetsTheTagsThatChangedBeforeTheReplication() throws IOException {
+        put(FROM, "1");
+        migrate();
+        tag(FROM, "here");
+        addRules();
+
+        replicate(Scope.DELIVERED);
+
+        assertThat(tags(TO)).contains("here");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWriteAtAnotherStoreWithoutVersioningIsNotReplaced(boolean isMarker) throws IOException {
+        target = new ReplicationTarget("other", TO, false);
+        setVersioning(TO, "Suspended");
+        put(TO, "there");
+        List<ListedKeyVersion> before = versions(TO);
+        addRules();
+        client.call(S3Request.of(isMarker ? "DELETE" : "PUT", FROM, "k"));
+
+        replicate(Scope.PENDING);
+        assertThat(versions(TO)).isEqualTo(before);
+
+        setVersioning(TO, "Enabled");
+        replicate(Scope.QUEUED);
+        assertThat(versions(TO)).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nothingOfAPurgedReplicaReachesTheLogAgain(boolean inParts) throws IOException {
+        addRules();
+        // An object with such an ETag is copied with a multipart upload.
+        var imported =
+                Map.of(
+                        ImportHeaders.TIME, "2020-01-01T00:00:00Z",
+                        ImportHeaders.AFTER, "none",
+                        ImportHeaders.ETAG, inParts ? "e-2" : "e");
+        client.call(S3Request.of("PUT", FROM, "k").withHeaders(imported), new byte[1]);
+        put(TO, "1");
+        assertThat(commands).isNotEmpty();
+        var id = new CommandId(UUID.randomUUID());
+        metadata.execute(
+                new PurgeObject(id, row(TO).bucket(), "k", null, "", false, RequestOrigin.UNKNOWN));
+        commands.clear();
+
+        replicate(Scope.DELIVERED);
+
+        assertThat(commands).isEmpty();
+        assertThat(exceptions()).singleElement().asString().contains("was purged");
+    }
+
+    private void migrate() throws IOException {
+        new BucketMigration(client, FROM, client, TO, RunMode.COPY, false, ledger).run();
+    }
+
+    private void addRules() {
+        var _ =
+                metadata.execute(
+                        new ConfigureBucket(
+                                new CommandId(UUID.randomUUID()),
+                                FROM,
+                                BucketSetting.REPLICATION,
+                                Bytes.copyOf(RULES.getBytes(UTF_8)),
+                                System.currentTimeMillis(),
+                                row(FROM).bucket()));
+        assertThat(metadata.rules(FROM).orElseThrow().replicated()).isTrue();
+    }
+
+    private void replicate(Scope scope) throws IOException {
+        var link =
+                new KeyReplication.Link(
+                        metadata,
+                        row(FROM),
+                        target,
+                        metadata.setting(FROM, BucketSetting.REPLICATION).orElseThrow(),
+                        ReplicationRules.parse(RULES.getBytes(UTF_8)),
+                        remote(FROM),
+                        remote(TO),
+                        ledger);
+        var _ = new KeyReplication(link, "k", scope).run(0);
+    }
+
+    private List<String> exceptions() {
+        return metadata
+                .versions(new VersionsQuery(row(FROM).bucket(), "", "", "", null, 100))
+                .entries()
+                .stream()
+                .map(one -> KeyProgress.stateOf(one).difference())
+                .filter(text -> !text.isEmpty())
+                .toList();
+    }
+
+    private BucketRow row(String bucket) {
+        return metadata.bucket(bucket).orElseThrow();
+    }
+
+    private RemoteBucket remote(String bucket) {
+        return new RemoteBucket(client, bucket, true, false);
+    }
+
+    private List<ListedKeyVersion> versions(String bucket) throws IOException {
+        return remote(bucket).versionsOf("k");
+    }
+
+    private void put(String bucket, String content) throws IOException {
+        client.call(S3Request.of("PUT", bucket, "k"), content.getBytes(UTF_8));
+    }
+
+    private void tag(String bucket, String value) throws IOException {
+        client.call(
+                S3Request.of("PUT", bucket, "k").with("tagging", ""),
+                Tagging.document(Map.of("t", value)).getBytes(UTF_8));
+    }
+
+    private String tags(String bucket) throws IOException {
+        return new String(client.read(S3Request.of("GET", bucket, "k").with("tagging", "")), UTF_8);
+    }
+
+    /** Returns a view that records the commands about keys. */
+    private Metadata recording(Metadata real) {
+        return MemoryGateway.stub(
+                Metadata.class,
+                (_, method, arguments) -> {
+                    if (arguments != null && arguments[0] instanceof ForKey command) {
+                        commands.add(command);
+                    }
+                    Object result = method.invoke(real, arguments);
+                    return result instanceof Metadata view ? recording(view) : result;
+                });
+    }
+
+    private void setVersioning(String bucket, String status) throws IOException {
+        client.call(
+                S3Request.of("PUT", bucket, "").with("versioning", ""),
+                "<VersioningConfiguration><Status>%s</Status></VersioningConfiguration>"
+                        .formatted(status)
+                        .getBytes(UTF_8));
+    }
+}
