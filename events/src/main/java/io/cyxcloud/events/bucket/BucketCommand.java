@@ -66,8 +66,33 @@ public sealed interface BucketCommand {
     /**
      * Completes a bucket deletion after it has fenced every object partition and found all of them
      * empty.
+     *
+     * @param historyFromMs the start of the history window; buckets that were deleted earlier are
+     *     forgotten. It is part of the command so that a replay does not depend on configuration
      */
-    record FinishBucketDeletion(CommandId commandId, String name, DeletionId deletion, long atMs)
+    record FinishBucketDeletion(
+            CommandId commandId, String name, DeletionId deletion, long atMs, long historyFromMs)
+            implements BucketCommand {
+        /** Creates a command that forgets no bucket. */
+        public FinishBucketDeletion(
+                CommandId commandId, String name, DeletionId deletion, long atMs) {
+            this(commandId, name, deletion, atMs, 0);
+        }
+    }
+
+    /**
+     * Brings back a deleted bucket with its id and its settings, but without objects.
+     *
+     * @param deletion the deletion to undo, so that a late retry cannot undo the next one
+     * @param ownerBucketsMax as for {@link CreateBucket}
+     */
+    record UndeleteBucket(
+            CommandId commandId,
+            String name,
+            BucketId bucket,
+            DeletionId deletion,
+            long ownerBucketsMax,
+            long atMs)
             implements BucketCommand {}
 
     /** Cancels a bucket deletion because a partition is not empty or the attempt was abandoned. */

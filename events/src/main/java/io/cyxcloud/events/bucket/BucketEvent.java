@@ -34,6 +34,19 @@ public sealed interface BucketEvent {
             CommandId commandId, String name, BucketId bucket, DeletionId deletion, long atMs)
             implements BucketEvent {}
 
+    /** A deleted bucket exists again. Its settings follow as events of the same command. */
+    record BucketUndeleted(
+            CommandId commandId,
+            String name,
+            BucketId bucket,
+            String owner,
+            String location,
+            long createdMs,
+            BucketRules rules,
+            long accessChangedMs,
+            long atMs)
+            implements BucketEvent {}
+
     /**
      * A bucket configuration document was set or removed.
      *

@@ -28,4 +28,12 @@ public enum BucketSetting {
 
     /** Maximum document size. S3's largest document, a lifecycle with 1,000 rules, fits. */
     public static final int DOCUMENT_BYTES_MAX = 256 << 10;
+
+    /** Returns whether the setting takes part in the decision of who can access the bucket. */
+    public boolean controlsAccess() {
+        return this == POLICY
+                || this == ACL
+                || this == PUBLIC_ACCESS_BLOCK
+                || this == OWNERSHIP_CONTROLS;
+    }
 }

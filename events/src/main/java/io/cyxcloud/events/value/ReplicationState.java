@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *     replication; with replication, also the times that it became current again
  * @param target the registration of the target that has it; empty if none does
  * @param remoteVersion its version id at that target
- * @param replicaOf for a replica, the version id of its original, which is also its own
+ * @param replicaOf for a replica or an undeleted version, the version id of its original, which is
+ *     also its own
  * @param exception why the target cannot have it as it is here; empty if there is no such reason
  * @param current whether it is current at the target
  */

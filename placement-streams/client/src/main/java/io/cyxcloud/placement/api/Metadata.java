@@ -21,6 +21,7 @@ import io.cyxcloud.placement.api.query.BucketReply;
 import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.CompactionReason;
+import io.cyxcloud.placement.api.query.DeletedVersion;
 import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindCloneSpace;
@@ -49,6 +50,7 @@ import io.cyxcloud.placement.api.query.VersionPage;
 import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.api.row.AnnotationRow;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.DeletedBucket;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.SettingRow;
 import java.util.List;
@@ -136,6 +138,17 @@ public interface Metadata extends AutoCloseable {
      */
     BucketReply deleteBucket(String name);
 
+    /**
+     * Returns the buckets that were deleted within the history window and whose names have a
+     * prefix, sorted by name. Several may have one name. Pages are fetched lazily.
+     */
+    Stream<DeletedBucket> deletedBuckets(String prefix);
+
+    /** Returns the {@link #deletedBuckets} that had this name. */
+    default List<DeletedBucket> deletedBucketsNamed(String name) {
+        return deletedBuckets(name).takeWhile(one -> one.row().name().equals(name)).toList();
+    }
+
     /** Appends the command and waits for its outcome. */
     ObjectReply execute(ObjectCommand.ForKey command);
 
@@ -201,6 +214,29 @@ public interface Metadata extends AutoCloseable {
      * RetainedHistory#endsMs}. A deletion is known only while it is in the history.
      */
     boolean hasChangedSince(BucketId bucket, String key, List<Long> endsMs);
+
+    /**
+     * Returns a page of the keys that have no object, because it was deleted at a log time (Unix
+     * ms) or later, within the history window. Each entry is the deleted object, with the time of
+     * its deletion as {@code sinceMs}. It also works for a deleted bucket.
+     *
+     * @param versions whether to add the keys that have a {@link #deletedVersion}; only the key of
+     *     an entry is then reliable
+     */
+    ObjectPage listDeleted(ListQuery query, long fromMs, boolean versions);
+
+    /**
+     * Returns the newest version below a sequence that was deleted by its id at a log time (Unix
+     * ms) or later, within the history window.
+     */
+    Optional<DeletedVersion> deletedVersion(
+            BucketId bucket, String key, long fromMs, long belowSequence);
+
+    /**
+     * Returns log times at which objects were deleted, in Unix ms and in no particular order. Every
+     * deletion within the history window is at most ten seconds after one of them.
+     */
+    List<Long> deletionTimesMs(BucketId bucket);
 
     /** Returns a page of the bucket's versions, merged from all partitions. */
     VersionPage versions(VersionsQuery query);
@@ -361,6 +397,9 @@ public interface Metadata extends AutoCloseable {
      * name is reused. The view needs no closing.
      */
     Metadata pinnedTo(BucketRow bucket);
+
+    /** Returns a view in which {@link #setting} reads the last settings of a deleted bucket. */
+    Metadata withSettingsOf(DeletedBucket bucket);
 
     /**
      * Returns a view that runs a check right before it appends each command. The check throws to

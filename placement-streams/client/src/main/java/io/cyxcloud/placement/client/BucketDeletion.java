@@ -51,25 +51,32 @@ final class BucketDeletion {
         this.clock = clock;
     }
 
-    BucketReply delete(String name, Deadline deadline) {
+    /** Takes the start of the history window in Unix ms. */
+    BucketReply delete(String name, long historyFromMs, Deadline deadline) {
         DeletionId deletion = new DeletionId(UUID.randomUUID());
         BucketReply started =
                 commands.execute(
                         new BeginBucketDeletion(newId(), name, deletion, clock.millis()), deadline);
         return switch (started) {
             case BucketRejected rejected -> rejected;
-            case BucketDone(var row) -> decide(name, row.bucket(), deletion, deadline);
+            case BucketDone(var row) -> decide(name, row.bucket(), deletion, historyFromMs, deadline);
         };
     }
 
     private BucketReply decide(
-            String name, BucketId bucket, DeletionId deletion, Deadline deadline) {
+            String name,
+            BucketId bucket,
+            DeletionId deletion,
+            long historyFromMs,
+            Deadline deadline) {
         List<FenceResult> fenceResults = fence(bucket, deletion, deadline);
         boolean allResponded = fenceResults.stream().allMatch(FenceResult::responded);
         boolean empty = fenceResults.stream().allMatch(FenceResult::empty);
         if (allResponded && empty) {
             return commands.execute(
-                    new FinishBucketDeletion(newId(), name, deletion, clock.millis()), deadline);
+                    new FinishBucketDeletion(
+                            newId(), name, deletion, clock.millis(), historyFromMs),
+                    deadline);
         }
         BucketReply cancelled =
                 commands.execute(

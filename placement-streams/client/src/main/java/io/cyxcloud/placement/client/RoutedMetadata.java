@@ -2,6 +2,7 @@ package io.cyxcloud.placement.client;
 
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
+import io.cyxcloud.events.bucket.BucketCommand.UndeleteBucket;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.chunk.ChunkLocation;
@@ -31,6 +32,7 @@ import io.cyxcloud.placement.api.query.BucketReply.BucketRejected;
 import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.CompactionReason;
+import io.cyxcloud.placement.api.query.DeletedVersion;
 import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.api.query.ListedObject;
 import io.cyxcloud.placement.api.query.MetadataQuery;
@@ -41,6 +43,9 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindChunks;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindCloneSpace;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindCodedStreams;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDeletedBuckets;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDeletedVersion;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDeletionTimes;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDueTransitions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindGenerations;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindHeldShards;
@@ -58,6 +63,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindSetting;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindStoredSize;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListClaims;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListDeleted;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListUploads;
@@ -70,6 +76,9 @@ import io.cyxcloud.placement.api.query.MetadataResponse.ChunksResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.CloneSpaceResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ClonesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.CodedStreamsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.DeletedBucketsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.DeletedVersionResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.DeletionTimesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.GenerationsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.HistoryResponse;
@@ -100,6 +109,7 @@ import io.cyxcloud.placement.api.query.VersionPage;
 import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.api.row.AnnotationRow;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.DeletedBucket;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.SettingRow;
 import io.cyxcloud.placement.client.routing.CommandExecutor;
@@ -120,6 +130,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,6 +151,7 @@ public final class RoutedMetadata implements Metadata {
     private final Duration deadline;
     private final MetadataRoute route;
     private final CommandLog log;
+    private final @Nullable BucketId settingsOf;
     private @Nullable Metadata staleOk; // guarded by this
 
     /**
@@ -159,6 +171,7 @@ public final class RoutedMetadata implements Metadata {
         this.deletion = new BucketDeletion(client, commands, Clock.systemUTC());
         this.rulesBroadcast = new BucketRulesBroadcast(client, commands, Clock.systemUTC());
         this.deadline = deadline;
+        this.settingsOf = null;
     }
 
     /**
@@ -167,6 +180,15 @@ public final class RoutedMetadata implements Metadata {
      */
     private RoutedMetadata(
             RoutedMetadata source, BucketDirectory buckets, CommandExecutor commands) {
+        this(source, buckets, commands, source.settingsOf);
+    }
+
+    private RoutedMetadata(
+            RoutedMetadata source,
+            BucketDirectory buckets,
+            CommandExecutor commands,
+            @Nullable BucketId settingsOf) {
+        this.settingsOf = settingsOf;
         this.route = source.route;
         this.log = source.log;
         this.clock = source.clock;
@@ -201,6 +223,14 @@ public final class RoutedMetadata implements Metadata {
         if (reply instanceof BucketDone(BucketRow row)) {
             rulesBroadcast.ensure(row, until);
         }
+        if (command instanceof UndeleteBucket undo && reply instanceof BucketDone) {
+            // A writer lifts a fence that this misses.
+            var _ =
+                    broadcast(
+                            IntStream.range(0, objectPartitions()).boxed().toList(),
+                            new ObjectCommand.UnfenceBucket(
+                                    undo.commandId(), undo.bucket(), undo.deletion()));
+        }
         if (command instanceof CreateBucket && reply instanceof BucketDone(BucketRow row)) {
             buckets.cache(row);
         } else {
@@ -221,7 +251,7 @@ public final class RoutedMetadata implements Metadata {
     public Optional<SettingRow> setting(String name, BucketSetting setting) {
         return Optional.ofNullable(
                 client.query(
-                                new FindSetting(name, setting),
+                                new FindSetting(name, setting, settingsOf),
                                 SettingResponse.class,
                                 Deadline.in(deadline))
                         .row());
@@ -243,10 +273,28 @@ public final class RoutedMetadata implements Metadata {
             if (hasVersions(row.get().bucket(), until)) { // avoids fencing writers unnecessarily
                 return new BucketRejected(Rejection.BUCKET_NOT_EMPTY, name);
             }
-            return deletion.delete(name, until);
+            return deletion.delete(name, history().fromMs(), until);
         } finally {
             buckets.invalidate(name);
         }
+    }
+
+    @Override
+    public Stream<DeletedBucket> deletedBuckets(String prefix) {
+        Function<Bytes, DeletedBucketsResponse> read =
+                after ->
+                        client.query(
+                                new FindDeletedBuckets(prefix, after),
+                                DeletedBucketsResponse.class,
+                                Deadline.in(deadline));
+        var end = new DeletedBucketsResponse(List.of(), Bytes.EMPTY);
+        long fromMs = history().fromMs();
+        return Stream.iterate(
+                        read.apply(Bytes.EMPTY),
+                        page -> !page.rows().isEmpty(),
+                        page -> page.next().size() == 0 ? end : read.apply(page.next()))
+                .flatMap(page -> page.rows().stream())
+                .filter(one -> one.deletedMs() >= fromMs);
     }
 
     @Override
@@ -422,6 +470,36 @@ public final class RoutedMetadata implements Metadata {
     }
 
     @Override
+    public ObjectPage listDeleted(ListQuery query, long fromMs, boolean versions) {
+        return listOnce(
+                        (p, page) -> new ListDeleted(p, page, fromMs, versions),
+                        query,
+                        Deadline.in(deadline))
+                .value();
+    }
+
+    @Override
+    public Optional<DeletedVersion> deletedVersion(
+            BucketId bucket, String key, long fromMs, long belowSequence) {
+        var query =
+                new FindDeletedVersion(
+                        commands.partitionOf(bucket, key), bucket, key, fromMs, belowSequence);
+        return Optional.ofNullable(
+                client.query(query, DeletedVersionResponse.class, Deadline.in(deadline)).version());
+    }
+
+    @Override
+    public List<Long> deletionTimesMs(BucketId bucket) {
+        return queryAllPartitions(
+                        partition -> new FindDeletionTimes(partition, bucket),
+                        DeletionTimesResponse.class,
+                        Deadline.in(deadline))
+                .stream()
+                .flatMap(response -> response.timesMs().stream())
+                .toList();
+    }
+
+    @Override
     public VersionPage versions(VersionsQuery query) {
         Deadline until = Deadline.in(deadline);
         return inBucket(query.bucket(), until, id -> versionsOnce(with(query, id), until));
@@ -443,6 +521,11 @@ public final class RoutedMetadata implements Metadata {
     @Override
     public Metadata pinnedTo(BucketRow bucket) {
         return new RoutedMetadata(this, BucketDirectory.pinnedTo(client, bucket), commands);
+    }
+
+    @Override
+    public Metadata withSettingsOf(DeletedBucket bucket) {
+        return new RoutedMetadata(this, buckets, commands, bucket.row().bucket());
     }
 
     @Override

@@ -55,12 +55,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Blocking and thread-safe. Methods fail as the reads of a point do. They throw {@link
  * NoSuchBucketException} once the bucket is deleted, even if its name is reused.
  */
-public final class PointInTimeRestore {
+public final class PointInTimeRestore implements Restore {
     /** The number of keys that are restored at the same time. */
     public static final int KEYS_IN_FLIGHT_MAX = 64;
 
     /** Only a stall, a trim or a purge step between a lookup and its command costs an attempt. */
-    private static final int ATTEMPTS_MAX = 3;
+    static final int ATTEMPTS_MAX = 3;
 
     /** Limits a restore to some of the changes. Called concurrently. */
     public interface Guard {
@@ -109,12 +109,32 @@ public final class PointInTimeRestore {
             RequestOrigin origin,
             Supplier<UUID> ids,
             Supplier<Quotas> batchQuotas) {
-        this.metadata = metadata.pinnedTo(bucket);
-        this.bucket = bucket.bucket();
+        this(
+                metadata.pinnedTo(bucket),
+                bucket.bucket(),
+                point,
+                point.snapshot() == null ? leaseEndMs(metadata, bucket, point.timeMs()) : 0,
+                startMs,
+                origin,
+                ids,
+                batchQuotas);
+    }
+
+    /** Takes metadata that is pinned to the bucket, and does not check the point. */
+    PointInTimeRestore(
+            Metadata metadata,
+            BucketId bucket,
+            Point point,
+            long leaseEndMs,
+            List<Long> startMs,
+            RequestOrigin origin,
+            Supplier<UUID> ids,
+            Supplier<Quotas> batchQuotas) {
+        this.metadata = metadata;
+        this.bucket = bucket;
         this.point = point;
         this.startMs = List.copyOf(startMs);
-        this.leaseEndMs =
-                point.snapshot() == null ? leaseEndMs(metadata, bucket, point.timeMs()) : 0;
+        this.leaseEndMs = leaseEndMs;
         this.origin = origin;
         this.ids = ids;
         this.batchQuotas = batchQuotas;
@@ -137,6 +157,7 @@ public final class PointInTimeRestore {
      * Returns a page of the changes since the point, for the keys that have a prefix and follow a
      * key.
      */
+    @Override
     public ListingDiff changes(String prefix, String after, int changesMax) {
         return ListingDiff.of(
                 point.list(metadata, bucket, prefix, after),
@@ -150,6 +171,7 @@ public final class PointInTimeRestore {
      *
      * @param dryRun whether to only report the changes
      */
+    @Override
     public List<RestoreStep> undo(List<KeyChange> changes, Guard guard, boolean dryRun) {
         boolean hasSnapshots =
                 new Clones(metadata).of(bucket).stream().anyMatch(one -> one.id().isSnapshot());
@@ -162,7 +184,7 @@ public final class PointInTimeRestore {
                 .toList();
     }
 
-    private @Nullable RestoreStep undoKey(
+    @Nullable RestoreStep undoKey(
             KeyChange change, Guard guard, Quotas quotas, boolean hasSnapshots, boolean dryRun) {
         String key = change.key();
         FoundVersion found = point.find(metadata, bucket, key);
@@ -212,7 +234,7 @@ public final class PointInTimeRestore {
      * Returns what a restored version adds to its bucket. The object that it replaces is deducted,
      * or a bucket that is more than half full could not be restored.
      */
-    private static StoredSize growth(
+    static StoredSize growth(
             ObjectRow past, List<Annotation> annotations, @Nullable ObjectRow replaced) {
         long sizeBytes =
                 past.version().sizeBytes()
@@ -303,7 +325,7 @@ public final class PointInTimeRestore {
         }
     }
 
-    private static RestoreStep stepOf(KeyChange change, ObjectReply reply) {
+    static RestoreStep stepOf(KeyChange change, ObjectReply reply) {
         if (!(reply instanceof ObjectRejected rejected)) {
             return RestoreStep.of(change, Outcome.MADE, "");
         }

@@ -6,7 +6,7 @@ import io.cyxcloud.placement.restore.core.KeyChange;
  * What a restore did with one key.
  *
  * @param action restore, replace or delete
- * @param detail the reason if the key was skipped; otherwise empty
+ * @param detail the id of an undeleted version, and the reason if it or the key was skipped
  */
 public record RestoreStep(String key, String action, Outcome outcome, String detail) {
     /** The result of undoing a change. */
@@ -24,6 +24,10 @@ public record RestoreStep(String key, String action, Outcome outcome, String det
         String action =
                 change.before() == null ? "delete" : change.after() == null ? "restore" : "replace";
         return new RestoreStep(change.key(), action, outcome, detail);
+    }
+
+    RestoreStep withDetail(String text) {
+        return new RestoreStep(key, action, outcome, text);
     }
 
     /** Returns whether the change was made or planned. */

@@ -57,13 +57,16 @@ public final class BucketAggregate implements Aggregate<BucketReply> {
         if (command instanceof SaveJob save) {
             return decideJob(save, at);
         }
-        Decision<BucketEvent, BucketReply> decision =
-                BucketDecider.decide(
-                        tables.bucket(command.name()), tables.ownedCount(command), command);
+        Decision<BucketEvent, BucketReply> decision = tables.decide(command);
         return new Change<>(
                 command.commandId(),
                 decision.reply(),
-                () -> decision.events().forEach(tables::store),
+                () -> {
+                    if (command instanceof BucketCommand.FinishBucketDeletion finish) {
+                        tables.deleted().forget(finish.historyFromMs());
+                    }
+                    decision.events().forEach(tables::store);
+                },
                 () -> EVENTS.events(decision.events(), at));
     }
 

@@ -2,6 +2,7 @@ package io.cyxcloud.placement.bucket;
 
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
+import io.cyxcloud.events.bucket.BucketCommand.UndeleteBucket;
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketEvent.BucketConfigured;
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
@@ -10,15 +11,21 @@ import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionCancelled;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionStarted;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesAnnounced;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesChanged;
+import io.cyxcloud.events.bucket.BucketEvent.BucketUndeleted;
 import io.cyxcloud.events.bucket.BucketEvent.JobChanged;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.placement.api.query.BucketReply;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.DeletedBucket;
 import io.cyxcloud.placement.api.row.SettingRow;
+import io.cyxcloud.placement.bucket.core.BucketDecider;
 import io.cyxcloud.placement.bucket.core.BucketFold;
+import io.cyxcloud.placement.runtime.core.Decision;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.ArrayList;
@@ -32,14 +39,16 @@ import org.jspecify.annotations.Nullable;
 /** Stores buckets and their configuration documents in {@link Rows}. */
 public final class BucketTables {
     private static final AvroCodec<BucketRow> BUCKET = AvroCodec.strict(BucketRow.class);
-    private static final AvroCodec<SettingRow> SETTING = AvroCodec.strict(SettingRow.class);
+    static final AvroCodec<SettingRow> SETTING = AvroCodec.strict(SettingRow.class);
 
     private final Rows rows;
     private final BucketIndex index;
+    private final DeletedBuckets deleted;
 
     public BucketTables(Rows rows) {
         this.rows = rows;
         this.index = new BucketIndex(rows);
+        this.deleted = new DeletedBuckets(rows);
     }
 
     @Nullable
@@ -70,6 +79,26 @@ public final class BucketTables {
         return index.page(query);
     }
 
+    DeletedBuckets deleted() {
+        return deleted;
+    }
+
+    /** Loads what a command needs, and decides it. {@link JobTable} has the rows of jobs. */
+    Decision<BucketEvent, BucketReply> decide(BucketCommand command) {
+        BucketRow row = bucket(command.name());
+        if (row == null && command instanceof UndeleteBucket undo) {
+            DeletedBucket found = deleted.find(undo.name(), undo.bucket());
+            if (found != null) {
+                return BucketDecider.undelete(
+                        found,
+                        deleted.settings(undo.bucket()),
+                        index.count(found.row().owner()),
+                        undo);
+            }
+        }
+        return BucketDecider.decide(row, ownedCount(command), command);
+    }
+
     /** Returns the owner's bucket count for a CreateBucket command, and 0 for other commands. */
     public long ownedCount(BucketCommand command) {
         return command instanceof CreateBucket create ? index.count(create.owner()) : 0;
@@ -84,10 +113,17 @@ public final class BucketTables {
         switch (event) {
             case BucketConfigured configured -> storeSetting(configured);
             case BucketCreated created -> index.add(created.owner(), created.name());
-            case BucketDeleted deleted -> {
-                index.remove(Objects.requireNonNull(before).owner(), deleted.name());
-                dropSettings(deleted.name());
-                new JobTable(rows).dropAll(deleted.name());
+            case BucketDeleted gone -> {
+                BucketRow last = Objects.requireNonNull(before);
+                index.remove(last.owner(), gone.name());
+                List<JobKind> endedJobs = new JobTable(rows).dropAll(gone.name());
+                deleted.add(
+                        new DeletedBucket(last, gone.deletion(), gone.atMs(), endedJobs),
+                        dropSettings(gone.name()));
+            }
+            case BucketUndeleted back -> {
+                index.add(back.owner(), back.name());
+                deleted.remove(Objects.requireNonNull(deleted.find(back.name(), back.bucket())));
             }
             case BucketDeletionStarted _,
                     BucketDeletionCancelled _,
@@ -118,14 +154,17 @@ public final class BucketTables {
         }
     }
 
-    private void dropSettings(String name) {
+    /** Returns the dropped settings. */
+    private List<SettingRow> dropSettings(String name) {
         List<Bytes> keys = new ArrayList<>(); // At most one per kind of setting.
         Bytes prefix = BucketKeys.settings(name);
         rows.scan(prefix, StoreKeys.after(prefix), (key, _) -> keys.add(key));
+        List<SettingRow> dropped = new ArrayList<>();
         for (Bytes key : keys) {
-            index.replaceKeys(
-                    name, Objects.requireNonNull(rows.find(SETTING, key)).indexKeys(), List.of());
+            dropped.add(Objects.requireNonNull(rows.find(SETTING, key)));
+            index.replaceKeys(name, dropped.getLast().indexKeys(), List.of());
             rows.drop(key);
         }
+        return dropped;
     }
 }

@@ -1,10 +1,13 @@
 package io.cyxcloud.placement.bucket;
 
 import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.api.query.BucketReply;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDeletedBuckets;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.DeletedBucketsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.JobsResponse;
 import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.row.BucketRow;
@@ -48,6 +51,14 @@ public final class BucketView implements PartitionView {
 
     public @Nullable SettingRow setting(String name, BucketSetting setting) {
         return open.read(() -> tables.setting(name, setting));
+    }
+
+    public @Nullable SettingRow deletedSetting(BucketId bucket, BucketSetting setting) {
+        return open.read(() -> tables.deleted().setting(bucket, setting));
+    }
+
+    public DeletedBucketsResponse deleted(FindDeletedBuckets query) {
+        return open.read(() -> tables.deleted().page(query));
     }
 
     /** Returns one page of buckets, sorted by name. */

@@ -61,8 +61,9 @@ record JobTable(Rows rows) {
         }
     }
 
-    /** Removes the jobs of a bucket. */
-    void dropAll(String bucket) {
+    /** Removes the jobs of a bucket. Returns the kinds of the unfinished ones, except restores. */
+    List<JobKind> dropAll(String bucket) {
+        List<JobKind> unfinished = new ArrayList<>();
         List<String> ids = new ArrayList<>();
         for (JobKind kind : JobKind.values()) {
             ids.add(kind.id(bucket));
@@ -73,8 +74,12 @@ record JobTable(Rows rows) {
             JobRow job = find(id);
             if (job != null && job.spec().bucketName().equals(bucket)) {
                 store(id, null);
+                if (!job.state().hasEnded() && job.spec().kind() != JobKind.RESTORE) {
+                    unfinished.add(job.spec().kind());
+                }
             }
         }
+        return unfinished;
     }
 
     private static String idOf(Bytes key) {

@@ -39,8 +39,8 @@ import java.util.stream.Stream;
 
 /**
  * Extends one purge to the bucket's snapshots. A fork is another bucket, so it keeps its object as
- * a copy does. A deleted fork or source can no longer be named in a purge, so this one also removes
- * the key from its history.
+ * a copy does. Nobody thinks of a deleted fork or source, so this purge also removes the key from
+ * its history.
  */
 final class ClonePurge {
     /** Bounds the references that one command gives to forks. */

@@ -128,8 +128,12 @@ final class CloneTables {
     }
 
     private void dropSize(Clone clone) {
-        // Otherwise the sweep of the fork's own snapshots has yet to deduct what they kept.
-        if (sizes.shared(clone.id()).equals(StoredSize.NONE)) {
+        // A fork with rows of its own may have been undeleted.
+        boolean hasRows =
+                Stream.of('o', 'v', 'u')
+                        .anyMatch(table -> !rows.isEmpty(ObjectKeys.ofBucket(table, clone.id())));
+        // The sweep of the fork's own snapshots may have yet to deduct what they kept.
+        if (!hasRows && sizes.shared(clone.id()).equals(StoredSize.NONE)) {
             rows.drop(ObjectKeys.storedSize(clone.id()));
         }
     }

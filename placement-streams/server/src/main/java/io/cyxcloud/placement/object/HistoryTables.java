@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * log.
  */
 public final class HistoryTables {
-    /** A command adds at most four rows, so dropping this many per command keeps up. */
+    /** A command adds at most six rows, so dropping this many per command keeps up. */
     public static final int EXPIRED_PER_COMMAND_MAX = 32;
 
     /** The expiry limit for an idle tick, which is the only command that an idle partition gets. */

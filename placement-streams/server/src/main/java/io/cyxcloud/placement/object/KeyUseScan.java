@@ -10,6 +10,7 @@ import io.cyxcloud.placement.api.query.KeyUseKind;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindKeyUses;
 import io.cyxcloud.placement.api.query.MetadataResponse.KeyUsesResponse;
 import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.row.RemovedRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * version becomes current, and a current or noncurrent one, or an annotation, enters the history.
  */
 final class KeyUseScan {
-    private static final String TABLES = "pavojk";
+    private static final String TABLES = "pavojkg";
 
     /** Bounds the time of a page. */
     private static final int ROWS_MAX = 5_000;
@@ -81,10 +82,13 @@ final class KeyUseScan {
             }
             case 'o' -> add(KeyUseKind.VERSION, at, VersionTables.OBJECT.decode(value));
             case 'j' -> add(KeyUseKind.HISTORY, at, REMOVED.decode(value).row());
-            case 'k' -> {
+            case 'k', 'g' -> {
                 // Any other body is read from the version's existing or removed row.
-                ObjectRow row = VersionTables.OBJECT.decode(value);
-                if (row.version().body() instanceof Streamed) {
+                VersionRow past =
+                        at.get()[0] == 'k'
+                                ? VersionTables.OBJECT.decode(value)
+                                : DeletionTables.decode(value);
+                if (past instanceof ObjectRow row && row.version().body() instanceof Streamed) {
                     add(KeyUseKind.HISTORY, at, row);
                 }
             }

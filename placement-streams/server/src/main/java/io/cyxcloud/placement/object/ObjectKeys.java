@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * 'P'  bucket(16)                                 totals of 'Q' and 'Z'
  * 'Q'  bucket(16) escaped-key sequence(8)         time from which a version awaits replication
  * 'S'  bucket(16)                                 stored size of the bucket
+ * 'T'  bucket(16) slot(8)                         time of the first deletion in ten seconds
  * 'U'  bucket(16) escaped-key version(16)         sequence of a version that an upload created
  * 'W'  bucket(16) escaped-key                     write counter of a key that has uploads
  * 'X'  bucket(16) escaped-key                     time of the key's latest purge
@@ -51,6 +52,8 @@ import org.jspecify.annotations.Nullable;
  * 'd'  bucket(16) escaped-key command(16)         announced write; 1 if it claims the key
  * 'e'  bucket(16) escaped-key sequence(8)         the key's object at the cuts since the previous
  *                                                 entry and up to this one; no value if it had none
+ * 'g'  bucket(16) escaped-key ~sequence(8)        version or delete marker that was deleted by its
+ *      ~until(8)                                  id; no value after a purge of another version
  * 'h'  bucket(16) escaped-key version(16)         removed annotation; its text is in 'j'
  *      until(8) annotation(16) since(8)
  * 'i'  modified(8) bucket(16) escaped-key         inline ciphertext of an existing version, oldest
@@ -73,7 +76,8 @@ import org.jspecify.annotations.Nullable;
  *                                                 first
  * 'w'  bucket(16) escaped-key                     key that a fork no longer inherits; no value, or
  *                                                 the id of the object that a purge left it
- * 'x'  until(8) row-key                           expiry index for 'h' and 'j' to 'm'; no value
+ * 'x'  until(8) row-key                           expiry index for 'T', 'g', 'h' and 'j' to 'm'; no
+ *                                                 value
  * 'y'                                             history expiry cutoff, Unix ms
  * </pre>
  *
@@ -269,6 +273,19 @@ final class ObjectKeys {
     static long historyUntilMs(Bytes row) {
         byte[] bytes = row.get();
         return ByteBuffer.wrap(bytes).getLong(bytes.length - 2 * Long.BYTES);
+    }
+
+    static Bytes deletedVersion(BucketId bucket, String key, long sequence, long untilMs) {
+        return new KeyBuilder('g')
+                .uuid(bucket.value())
+                .escaped(key)
+                .number(~sequence)
+                .number(~untilMs)
+                .key();
+    }
+
+    static Bytes deletionSlot(BucketId bucket, long slot) {
+        return new KeyBuilder('T').uuid(bucket.value()).number(slot).key();
     }
 
     static Bytes removed(BucketId bucket, String key, VersionId version) {

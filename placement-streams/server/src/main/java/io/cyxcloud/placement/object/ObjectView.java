@@ -9,6 +9,7 @@ import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.query.DeletedVersion;
 import io.cyxcloud.placement.api.query.Expiry;
 import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.api.query.ListedObject;
@@ -17,11 +18,13 @@ import io.cyxcloud.placement.api.query.ListedVersion;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindAnnotations;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindCloneSpace;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDeletedVersion;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDueTransitions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindInlineVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindKeyUses;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPurges;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListDeleted;
 import io.cyxcloud.placement.api.query.MetadataResponse.AnnotationsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.CloneSpaceResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ClonesResponse;
@@ -255,6 +258,28 @@ public final class ObjectView implements PartitionView {
                 ? open.read(() -> scan.objectsAsOf(query, historyMs))
                 : open.readAtomically(
                         () -> inherited.objects(query, scan.objectsAsOf(query, historyMs)));
+    }
+
+    /** Returns a page of the deleted keys. It may be truncated before it is full. */
+    public Listing<ListedObject> deleted(ListDeleted list) {
+        DeletionScan deletions = deletionsFrom(list.fromMs());
+        return open.read(() -> deletions.keys(list.query(), list.versions()));
+    }
+
+    public @Nullable DeletedVersion deletedVersion(FindDeletedVersion find) {
+        DeletionScan deletions = deletionsFrom(find.fromMs());
+        return open.readAtomically(() -> deletions.version(find, horizonMs));
+    }
+
+    public List<Long> deletionTimesMs(BucketId bucket) {
+        DeletionScan deletions = deletionsFrom(0);
+        return open.read(() -> deletions.timesMs(bucket));
+    }
+
+    /** An undelete reads the moment before a deletion, which must be in the window too. */
+    private DeletionScan deletionsFrom(long fromMs) {
+        return new DeletionScan(
+                rows, scan, tables.versions(), clock(), Math.max(fromMs, history().fromMs() + 1));
     }
 
     /** Returns the total stored size of the given buckets in this partition. */

@@ -23,6 +23,7 @@ import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,14 +79,16 @@ record Restores(VersionTables versions, CloneTables clones) {
                             clones.annotations(
                                     Objects.requireNonNull(inSnapshot(restore)), restore.key()));
             case CommitObject commit when commit.restoredFromMs() > 0 ->
-                    fromHistory(decision.reply(), committed, commit.annotations());
+                    fromHistory(decision, committed, commit.annotations());
             default -> decision;
         };
     }
 
     /** A text may have been relocated or rewrapped since the sender listed it. */
     private Decision<ObjectEvent, ObjectReply> fromHistory(
-            ObjectReply reply, ObjectCommitted committed, List<Annotation> listed) {
+            Decision<ObjectEvent, ObjectReply> decision,
+            ObjectCommitted committed,
+            List<Annotation> listed) {
         List<AnnotationRow> originals = new ArrayList<>();
         for (Annotation one : listed) {
             StoredVersion text =
@@ -100,7 +103,17 @@ record Restores(VersionTables versions, CloneTables clones) {
                     new AnnotationRow(committed.version().id(), one, null)
                             .withText(text.row().version()));
         }
-        return SharedObjects.annotated(reply, committed, originals);
+        Decision<ObjectEvent, ObjectReply> annotated =
+                SharedObjects.annotated(decision.reply(), committed, originals);
+        // This event gives an undeleted version its former name.
+        Stream<ObjectEvent> named =
+                decision.events().stream()
+                        .filter(ObjectEvent.ReplicationRecorded.class::isInstance);
+        return annotated.events().isEmpty()
+                ? annotated
+                : new Decision<>(
+                        Stream.concat(annotated.events().stream(), named).toList(),
+                        annotated.reply());
     }
 
     private CloneTables.@Nullable Located inSnapshot(RestoreFromSnapshot restore) {

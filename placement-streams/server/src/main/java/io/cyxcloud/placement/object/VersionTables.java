@@ -58,6 +58,7 @@ public final class VersionTables {
     private final BodyTables bodies;
     private final UploadIndexes uploadIndexes;
     private final AnnotationTables annotations;
+    private final DeletionTables deletions;
 
     VersionTables(Rows rows) {
         this.rows = rows;
@@ -65,6 +66,11 @@ public final class VersionTables {
         this.bodies = new BodyTables(rows, history);
         this.uploadIndexes = new UploadIndexes(rows);
         this.annotations = new AnnotationTables(rows, bodies, history);
+        this.deletions = new DeletionTables(rows, history);
+    }
+
+    DeletionTables deletions() {
+        return deletions;
     }
 
     AnnotationTables annotations() {
@@ -137,10 +143,15 @@ public final class VersionTables {
     KeyHistory historyFor(ForKey command) {
         BucketId bucket = command.bucket();
         String key = command.key();
-        if (command instanceof PurgeObject) {
+        if (command instanceof PurgeObject purge) {
             int rowsMax = PurgeDecider.ROWS_MAX + 1;
+            List<ObjectRow> past = history.rows(bucket, key, rowsMax);
+            Stream<ObjectRow> deleted =
+                    deletions
+                            .namedBy(purge)
+                            .filter(row -> past.stream().noneMatch(one -> one.id().equals(row.id())));
             return new KeyHistory(
-                    history.rows(bucket, key, rowsMax),
+                    Stream.concat(past.stream(), deleted).toList(),
                     Set.of(),
                     0,
                     bodies.removed(bucket, key, rowsMax),
@@ -248,7 +259,8 @@ public final class VersionTables {
                 version.sequence() == Annotation.SEQUENCE
                         ? annotations.text(bucket, key, version.id())
                         : find(bucket, key, version);
-        if (existing instanceof ObjectRow row) {
+        // An undeleted version has the name of its original, whose own row is still needed.
+        if (existing instanceof ObjectRow row && row.id().equals(version.id())) {
             return new StoredVersion(bucket, key, row, 0);
         }
         RemovedRow removed = bodies.removed(bucket, key, version.id());
@@ -264,7 +276,12 @@ public final class VersionTables {
             return bodies.withBytes(bucket, key, current);
         }
         ObjectRow past = history.find(bucket, key, timeMs);
-        if (past == null || past.version().body() instanceof Streamed) {
+        return past == null ? null : withCurrentBody(bucket, key, past);
+    }
+
+    /** Returns a row of the history with the body that its version has now, or null. */
+    @Nullable ObjectRow withCurrentBody(BucketId bucket, String key, ObjectRow past) {
+        if (past.version().body() instanceof Streamed) {
             return past;
         }
         StoredVersion stored =
@@ -318,6 +335,12 @@ public final class VersionTables {
         Set<VersionId> purged = after.history().purged();
         if (!purged.isEmpty()) {
             history.purgeVersions(bucket, key, purged, after.history().purgedMs());
+            if (command instanceof PurgeObject purge) {
+                deletions.purge(purge, purged);
+            }
+        }
+        if (command instanceof DeleteObject delete) {
+            deletions.store(delete, before, after, at);
         }
         if (!Objects.equals(before.row(), after.row())) {
             Bytes current = ObjectKeys.object(bucket, key);

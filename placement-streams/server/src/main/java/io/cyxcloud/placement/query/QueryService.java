@@ -16,6 +16,9 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindChunks;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindCloneSpace;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindCodedStreams;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDeletedBuckets;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDeletedVersion;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDeletionTimes;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDigest;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDueTransitions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindEntities;
@@ -45,6 +48,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindStoredSize;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUsers;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListClaims;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListDeleted;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListUploads;
@@ -57,6 +61,8 @@ import io.cyxcloud.placement.api.query.MetadataResponse.BucketOutcomeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunksResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.DeletedVersionResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.DeletionTimesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.DigestResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.EntitiesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.IdentityOutcomeResponse;
@@ -201,6 +207,10 @@ public final class QueryService implements MetadataRoute {
                         FindClones _,
                         FindCloneSpace _,
                         ListClaims _,
+                        ListDeleted _,
+                        FindDeletedVersion _,
+                        FindDeletionTimes _,
+                        FindDeletedBuckets _,
                         FindUnreplicated _,
                         FindParts _,
                         FindKeyUses _,
@@ -295,6 +305,10 @@ public final class QueryService implements MetadataRoute {
                 barrier.awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
                 yield view.buckets(find);
             }
+            case FindDeletedBuckets find -> {
+                barrier.awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
+                yield view.deleted(find);
+            }
             case FindJobs find -> {
                 barrier.awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
                 yield view.jobs(find);
@@ -315,7 +329,10 @@ public final class QueryService implements MetadataRoute {
     }
 
     private static MetadataResponse setting(BucketView view, FindSetting find) {
-        return new SettingResponse(view.setting(find.name(), find.setting()));
+        return new SettingResponse(
+                find.deleted() == null
+                        ? view.setting(find.name(), find.setting())
+                        : view.deletedSetting(find.deleted(), find.setting()));
     }
 
     private MetadataResponse outcome(BucketView view, FindBucketOutcome find) {
@@ -381,6 +398,11 @@ public final class QueryService implements MetadataRoute {
             case FindCloneSpace find -> view.cloneSpace(find);
             case ListClaims list ->
                     new ObjectPageResponse(ListingPages.page(view.claims(list.query())), null);
+            case ListDeleted list ->
+                    new ObjectPageResponse(ListingPages.page(view.deleted(list)), null);
+            case FindDeletedVersion find -> new DeletedVersionResponse(view.deletedVersion(find));
+            case FindDeletionTimes find ->
+                    new DeletionTimesResponse(view.deletionTimesMs(find.bucket()));
             case FindStoredSize find -> new StoredSizeResponse(view.size(find.buckets()));
             case ListObjectsAsOf list ->
                     awaitLogTimePast(list.timeMs(), view, wait)

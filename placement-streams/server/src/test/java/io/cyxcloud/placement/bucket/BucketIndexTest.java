@@ -110,6 +110,7 @@ class BucketIndexTest {
         assertThat(indexed("y")).isEmpty();
         delete("one");
         delete("two");
+        tables.deleted().forget(Long.MAX_VALUE);
         assertThat(store.dump()).isEqualTo(empty);
     }
 
@@ -139,6 +140,7 @@ class BucketIndexTest {
         create("other", "b");
         delete("two");
         delete("other");
+        tables.deleted().forget(Long.MAX_VALUE);
 
         assertThat(store.dump()).isEqualTo(before);
     }

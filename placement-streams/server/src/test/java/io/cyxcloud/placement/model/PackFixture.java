@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.model;
 
+import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.StreamEvent;
@@ -62,7 +63,6 @@ import io.cyxcloud.placement.restore.PointInTimeRestore;
 import io.cyxcloud.placement.restore.TestRestore;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
-import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.topology.ServedPartitions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,6 +106,9 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     final TopicLog<PlacementEvent> placements = new TopicLog<>(Topics.PLACEMENTS, 0);
     private final TopicLog<StreamEvent> streams = new TopicLog<>(Topics.STREAM_EVENTS, 0);
     final ServedPartitions served = new ServedPartitions();
+    private final TopicLog<BucketCommand> bucketCommands =
+            new TopicLog<>(Topics.BUCKET_COMMANDS, 0);
+    private final FoldTask buckets;
     private long idCount = 100;
 
     PackFixture(Path directory) {
@@ -137,7 +140,9 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                         partition ->
                                 CompletableFuture.completedFuture(
                                         apply(partition, new IdleTick(command()))));
-        var _ = served.openBuckets(0, new Rows(new MapStore())); // for the names of buckets
+        buckets =
+                FoldTask.of(
+                        directory, AggregateKind.BUCKETS, served, limits, 0, List.of(bucketCommands));
         metadata = new RoutedMetadata(queries, this, Duration.ofMinutes(1));
         purges = new PurgeClient(queries, Duration.ofMinutes(1));
         bucket = Given.BUCKET;
@@ -391,6 +396,11 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     @Override
     public <T> CompletableFuture<LogPosition> append(
             Topic<T> topic, int partition, byte[] key, T value) {
+        if (value instanceof BucketCommand command) {
+            bucketCommands.append(command, nowMs);
+            buckets.drain();
+            return CompletableFuture.completedFuture(new LogPosition(0, buckets.read[0] - 1L));
+        }
         return CompletableFuture.completedFuture(
                 new LogPosition(partition, apply(partition, (ObjectCommand) value)));
     }

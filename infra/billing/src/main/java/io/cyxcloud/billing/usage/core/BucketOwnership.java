@@ -3,6 +3,7 @@ package io.cyxcloud.billing.usage.core;
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
+import io.cyxcloud.events.bucket.BucketEvent.BucketUndeleted;
 import io.cyxcloud.events.value.BucketId;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,13 +27,17 @@ public final class BucketOwnership {
                         .put(atMs, created.bucket());
             }
             case BucketDeleted deleted -> presence(deleted.bucket()).set(atMs, false);
+            case BucketUndeleted undeleted -> {
+                presence(undeleted.bucket()).set(atMs, true);
+                byName.computeIfAbsent(undeleted.name(), _ -> new TreeMap<>())
+                        .put(atMs, undeleted.bucket());
+            }
             default -> {} // Other events do not affect billing.
         }
     }
 
     /**
-     * Returns the last bucket created with this name by the given time, even if it has been
-     * deleted.
+     * Returns the last bucket that got this name by the given time, even if it has been deleted.
      */
     Optional<BucketId> find(String name, long atMs) {
         return Optional.ofNullable(byName.get(name))

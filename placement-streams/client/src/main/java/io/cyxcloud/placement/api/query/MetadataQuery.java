@@ -123,8 +123,24 @@ public sealed interface MetadataQuery {
     record FindBucketOutcome(long offset, CommandId commandId, String name)
             implements BucketTableQuery {}
 
-    /** Requests a configuration document of a bucket. */
-    record FindSetting(String name, BucketSetting setting) implements BucketTableQuery {}
+    /**
+     * Requests a configuration document of a bucket.
+     *
+     * @param deleted the id of a deleted bucket; null for the bucket that has the name
+     */
+    record FindSetting(String name, BucketSetting setting, @Nullable BucketId deleted)
+            implements BucketTableQuery {
+        public FindSetting(String name, BucketSetting setting) {
+            this(name, setting, null);
+        }
+    }
+
+    /**
+     * Requests a page of the deleted buckets whose names have a prefix, sorted by name.
+     *
+     * @param after the previous page's cursor; empty for the first page
+     */
+    record FindDeletedBuckets(String prefix, Bytes after) implements BucketTableQuery {}
 
     /** Requests a page of the jobs whose ids have a prefix and follow {@code after}. */
     record FindJobs(String prefix, String after, boolean runningOnly, int countMax)
@@ -215,6 +231,18 @@ public sealed interface MetadataQuery {
 
     /** Requests when a key was last written, changed or deleted. */
     record FindLastChange(int partition, BucketId bucket, String key) implements ObjectTableQuery {}
+
+    /** Requests a partition's part of {@link io.cyxcloud.placement.api.Metadata#listDeleted}. */
+    record ListDeleted(int partition, ListQuery query, long fromMs, boolean versions)
+            implements ObjectTableQuery {}
+
+    /** See {@link io.cyxcloud.placement.api.Metadata#deletedVersion}. */
+    record FindDeletedVersion(
+            int partition, BucketId bucket, String key, long fromMs, long belowSequence)
+            implements ObjectTableQuery {}
+
+    /** Requests when objects of a bucket were deleted. */
+    record FindDeletionTimes(int partition, BucketId bucket) implements ObjectTableQuery {}
 
     /** Requests when a version of a key was last purged. */
     record FindLastPurge(int partition, BucketId bucket, String key) implements ObjectTableQuery {}

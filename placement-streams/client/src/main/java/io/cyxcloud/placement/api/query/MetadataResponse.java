@@ -14,6 +14,7 @@ import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.row.AnnotationRow;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.DeletedBucket;
 import io.cyxcloud.placement.api.row.MarkerRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.PurgeRow;
@@ -61,6 +62,15 @@ public sealed interface MetadataResponse {
     }
 
     record SettingResponse(@Nullable SettingRow row) implements MetadataResponse {}
+
+    /** A page of deleted buckets. The cursor is empty on the last. */
+    record DeletedBucketsResponse(List<DeletedBucket> rows, Bytes next)
+            implements MetadataResponse {}
+
+    record DeletedVersionResponse(@Nullable DeletedVersion version) implements MetadataResponse {}
+
+    /** The log time of the first deletion of every ten seconds that had one, in Unix ms. */
+    record DeletionTimesResponse(List<Long> timesMs) implements MetadataResponse {}
 
     /** One page of jobs, sorted by id. It may end early, at about 1 MiB. */
     record JobsResponse(List<JobRow> rows, boolean truncated) implements MetadataResponse {}

@@ -14,6 +14,8 @@ import io.cyxcloud.events.value.SystemBucket;
  * @param rules versioning and object lock settings
  * @param announcedRevision latest rules revision that every object partition is known to have
  *     applied
+ * @param accessChangedMs when a setting that controls access was last set or removed, Unix ms; 0 if
+ *     never
  */
 public record BucketRow(
         String name,
@@ -24,7 +26,8 @@ public record BucketRow(
         BucketState state,
         CommandId lastCommand,
         BucketRules rules,
-        long announcedRevision) {
+        long announcedRevision,
+        long accessChangedMs) {
     /** Stands for the {@link SystemBucket}, which has no stored row. */
     public static final BucketRow SYSTEM =
             new BucketRow(
@@ -45,7 +48,7 @@ public record BucketRow(
             long createdMs,
             BucketState state,
             CommandId lastCommand) {
-        this(name, bucket, owner, location, createdMs, state, lastCommand, BucketRules.NONE, 0);
+        this(name, bucket, owner, location, createdMs, state, lastCommand, BucketRules.NONE, 0, 0);
     }
 
     /** Returns whether every object partition has applied the current rules. */
@@ -64,6 +67,7 @@ public record BucketRow(
                 state,
                 lastCommand,
                 rules,
-                announcedRevision);
+                announcedRevision,
+                accessChangedMs);
     }
 }

@@ -13,6 +13,9 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindChunkCounts;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindChunks;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindCloneSpace;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDeletedBuckets;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDeletedVersion;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDeletionTimes;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDigest;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindEntities;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindHeldShards;
@@ -36,6 +39,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindStoredSize;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUsers;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListClaims;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListDeleted;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListUploads;
@@ -143,6 +147,10 @@ final class InstanceClient implements AutoCloseable {
                     FindClones _,
                     FindCloneSpace _,
                     ListClaims _,
+                    ListDeleted _,
+                    FindDeletedVersion _,
+                    FindDeletionTimes _,
+                    FindDeletedBuckets _,
                     FindUnreplicated _,
                     FindKeyUses _,
                     FindBuckets _,

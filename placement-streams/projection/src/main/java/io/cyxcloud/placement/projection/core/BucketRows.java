@@ -8,6 +8,7 @@ import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionCancelled;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionStarted;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesAnnounced;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesChanged;
+import io.cyxcloud.events.bucket.BucketEvent.BucketUndeleted;
 import io.cyxcloud.events.bucket.BucketEvent.JobChanged;
 import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.identity.IdentityEvent;
@@ -51,6 +52,11 @@ final class BucketRows {
                             Tables.BUCKETS,
                             Tables.BUCKET_ID.is(deleted.bucket().value()),
                             Tables.DELETED_AT.is(deleted.atMs()));
+            case BucketUndeleted undeleted ->
+                    out.update(
+                            Tables.BUCKETS,
+                            Tables.BUCKET_ID.is(undeleted.bucket().value()),
+                            Tables.DELETED_AT.is(null));
             case BucketDeletionStarted _,
                     BucketDeletionCancelled _,
                     BucketConfigured _,

@@ -11,6 +11,7 @@ import io.cyxcloud.events.bucket.BucketCommand.ForExistingBucket;
 import io.cyxcloud.events.bucket.BucketCommand.SaveJob;
 import io.cyxcloud.events.bucket.BucketCommand.SetBucketVersioning;
 import io.cyxcloud.events.bucket.BucketCommand.SetObjectLock;
+import io.cyxcloud.events.bucket.BucketCommand.UndeleteBucket;
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketEvent.BucketConfigured;
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
@@ -19,6 +20,7 @@ import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionCancelled;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionStarted;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesAnnounced;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesChanged;
+import io.cyxcloud.events.bucket.BucketEvent.BucketUndeleted;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.bucket.BucketVersioning;
@@ -33,6 +35,8 @@ import io.cyxcloud.placement.api.query.BucketReply.BucketRejected;
 import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.BucketState.BucketDeleting;
+import io.cyxcloud.placement.api.row.DeletedBucket;
+import io.cyxcloud.placement.api.row.SettingRow;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +77,7 @@ public final class BucketDecider {
                         SetBucketVersioning _,
                         SetObjectLock _,
                         ConfirmBucketRules _,
+                        UndeleteBucket _,
                         SaveJob _ ->
                         rejected(Rejection.NO_SUCH_BUCKET, command.name());
             };
@@ -87,7 +92,7 @@ public final class BucketDecider {
         }
         return switch (command) {
             case SaveJob _ -> throw new IllegalArgumentException("JobDecider decides jobs");
-            case CreateBucket _ -> rejected(Rejection.BUCKET_EXISTS, command.name());
+            case CreateBucket _, UndeleteBucket _ -> rejected(Rejection.BUCKET_EXISTS, command.name());
             case ConfigureBucket configure -> configure(row, configure);
             case SetBucketVersioning set -> setVersioning(row, set);
             case SetObjectLock set -> setObjectLock(row, set);
@@ -138,12 +143,70 @@ public final class BucketDecider {
         };
     }
 
+    /**
+     * Decides the undeletion of a bucket whose name is free. {@link #decide} rejects any other.
+     *
+     * <p>The bucket does not replicate, because the deletion has removed its target.
+     *
+     * @param settings those that the bucket had
+     * @param ownedCount the number of buckets that its owner has
+     */
+    public static Decision<BucketEvent, BucketReply> undelete(
+            DeletedBucket deleted,
+            List<SettingRow> settings,
+            long ownedCount,
+            UndeleteBucket command) {
+        BucketRow row = deleted.row();
+        if (!deleted.deletion().equals(command.deletion())) {
+            return superseded(row);
+        }
+        if (command.ownerBucketsMax() > 0 && ownedCount >= command.ownerBucketsMax()) {
+            return tooMany(ownedCount, command.ownerBucketsMax());
+        }
+        BucketRules rules = row.rules();
+        List<BucketEvent> events = new ArrayList<>();
+        events.add(
+                new BucketUndeleted(
+                        command.commandId(),
+                        row.name(),
+                        row.bucket(),
+                        row.owner(),
+                        row.location(),
+                        row.createdMs(),
+                        new BucketRules(
+                                rules.revision() + 1,
+                                rules.versioning(),
+                                rules.objectLock(),
+                                rules.defaultRetention(),
+                                false),
+                        row.accessChangedMs(),
+                        command.atMs()));
+        for (SettingRow one : settings) {
+            if (one.setting() != BucketSetting.REPLICATION) {
+                events.add(
+                        new BucketConfigured(
+                                command.commandId(),
+                                row.name(),
+                                row.bucket(),
+                                one.setting(),
+                                one.document(),
+                                one.atMs(),
+                                one.indexKeys()));
+            }
+        }
+        return accepted(null, events.toArray(BucketEvent[]::new));
+    }
+
+    private static Decision<BucketEvent, BucketReply> tooMany(long ownedCount, long limit) {
+        return rejected(
+                Rejection.TOO_MANY_BUCKETS,
+                "You own " + ownedCount + " buckets and your limit is " + limit + ".");
+    }
+
     private static Decision<BucketEvent, BucketReply> create(CreateBucket create, long ownedCount) {
         long limit = create.ownerBucketsMax();
         if (limit > 0 && ownedCount >= limit) {
-            return rejected(
-                    Rejection.TOO_MANY_BUCKETS,
-                    "You own " + ownedCount + " buckets and your limit is " + limit + ".");
+            return tooMany(ownedCount, limit);
         }
         List<BucketEvent> events = new ArrayList<>(List.of(created(create)));
         BucketRow row = BucketFold.apply(null, events.getFirst()).orElseThrow();

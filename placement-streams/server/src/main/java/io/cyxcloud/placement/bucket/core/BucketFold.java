@@ -8,6 +8,7 @@ import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionCancelled;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionStarted;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesAnnounced;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesChanged;
+import io.cyxcloud.events.bucket.BucketEvent.BucketUndeleted;
 import io.cyxcloud.events.bucket.BucketEvent.JobChanged;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketVersioning;
@@ -47,7 +48,21 @@ public final class BucketFold {
                                     new BucketActive(),
                                     created.commandId(),
                                     created.objectLock() ? LOCKED : BucketRules.NONE,
+                                    0,
                                     0));
+            case BucketUndeleted undeleted ->
+                    Optional.of(
+                            new BucketRow(
+                                    undeleted.name(),
+                                    undeleted.bucket(),
+                                    undeleted.owner(),
+                                    undeleted.location(),
+                                    undeleted.createdMs(),
+                                    new BucketActive(),
+                                    undeleted.commandId(),
+                                    undeleted.rules(),
+                                    0,
+                                    undeleted.accessChangedMs()));
             case BucketDeletionStarted started ->
                     Optional.of(
                             with(
@@ -62,10 +77,8 @@ public final class BucketFold {
                                     cancelled.commandId()));
             case BucketDeleted _ -> Optional.empty();
             case JobChanged _ -> Optional.ofNullable(row);
-            case BucketConfigured configured -> {
-                BucketRow before = requireRow(row, event);
-                yield Optional.of(with(before, before.state(), configured.commandId()));
-            }
+            case BucketConfigured configured ->
+                    Optional.of(configured(requireRow(row, event), configured));
             case BucketRulesChanged changed ->
                     Optional.of(
                             with(
@@ -90,6 +103,22 @@ public final class BucketFold {
         return row;
     }
 
+    private static BucketRow configured(BucketRow row, BucketConfigured event) {
+        return new BucketRow(
+                row.name(),
+                row.bucket(),
+                row.owner(),
+                row.location(),
+                row.createdMs(),
+                row.state(),
+                event.commandId(),
+                row.rules(),
+                row.announcedRevision(),
+                Math.max(
+                        row.accessChangedMs(),
+                        event.setting().controlsAccess() ? event.atMs() : 0));
+    }
+
     private static BucketRow with(BucketRow row, BucketState state, CommandId command) {
         return new BucketRow(
                 row.name(),
@@ -100,7 +129,8 @@ public final class BucketFold {
                 state,
                 command,
                 row.rules(),
-                row.announcedRevision());
+                row.announcedRevision(),
+                row.accessChangedMs());
     }
 
     private static BucketRow with(
@@ -114,6 +144,7 @@ public final class BucketFold {
                 row.state(),
                 command,
                 rules,
-                announcedRevision);
+                announcedRevision,
+                row.accessChangedMs());
     }
 }

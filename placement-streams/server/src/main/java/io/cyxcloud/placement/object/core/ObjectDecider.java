@@ -17,6 +17,7 @@ import io.cyxcloud.events.object.ObjectCommand.ForClone;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.ReleaseClaims;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
@@ -52,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides object commands. A fenced bucket rejects every command for its keys, including deletions,
  * because that is the only way for a writer with a stale bucket id to learn that the bucket is
- * gone. Only relocations pass, because the history of a deleted bucket may still be in a pack.
+ * gone. Only relocations and purges pass, because a deleted bucket keeps its history.
  *
  * <p>A retry of the command that wrote a key's current version (an object or a delete marker) gets
  * its reply from that row. All other commands are naturally idempotent.
@@ -114,7 +115,7 @@ public final class ObjectDecider {
         if (newest != null && newest.lastCommand().equals(command.commandId())) {
             return Decision.reply(replyToRetry(state, newest));
         }
-        if (state.fence() != null && !(command instanceof RelocateData)) {
+        if (state.fence() != null && !(command instanceof RelocateData || command instanceof PurgeObject)) {
             return rejected(
                     Rejection.BUCKET_FENCED,
                     "the bucket is fenced by deletion " + state.fence().deletion());

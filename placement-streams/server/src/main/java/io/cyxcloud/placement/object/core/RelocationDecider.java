@@ -79,7 +79,12 @@ final class RelocationDecider {
 
     private static Decision<ObjectEvent, ObjectReply> relocate(
             ObjectState state, RelocateData command) {
-        ObjectRow live = state.find(command.version()) instanceof ObjectRow object ? object : null;
+        // An undeleted version has the name of its original, which may be the one to move.
+        ObjectRow live =
+                state.find(command.version()) instanceof ObjectRow object
+                                && object.id().equals(command.version().id())
+                        ? object
+                        : null;
         RemovedRow removed = state.history().findRemoved(command.version().id());
         ObjectRow row = live != null || removed == null ? live : removed.row();
         if (row == null) {

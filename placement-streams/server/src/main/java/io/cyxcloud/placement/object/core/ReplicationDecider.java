@@ -89,7 +89,7 @@ public final class ReplicationDecider {
 
     /**
      * Moves the version that a decision creates to the position of its original, if it is a
-     * replica. It keeps its own id, which must be unique in this cluster.
+     * replica or undeleted. It keeps its own id, which must be unique in this cluster.
      */
     static Decision<ObjectEvent, ObjectReply> placeReplica(
             ObjectState state, ForKey command, Decision<ObjectEvent, ObjectReply> decision) {
@@ -97,7 +97,9 @@ public final class ReplicationDecider {
         if (origin == null || decision.events().isEmpty()) {
             return decision;
         }
-        if (state.rules().versioning() != BucketVersioning.ENABLED) {
+        if (origin.undeleted()
+                ? !state.rules().isVersioned()
+                : state.rules().versioning() != BucketVersioning.ENABLED) {
             return rejected(
                     Rejection.INVALID_BUCKET_STATE,
                     "versioning must be enabled on the target of a replication");
@@ -126,9 +128,14 @@ public final class ReplicationDecider {
                                 + " has the id or the position of the replica; delete it first");
             }
         }
+        if (origin.undeleted() && state.row() != null && state.row().sequence() < sequence) {
+            return rejected(Rejection.INVALID_ARGUMENT, "it would hide the current object");
+        }
         // A purge keeps no trace of its versions, so any that is older may be one of them.
         long purgedMs = state.history().purgedMs();
-        if (added instanceof ObjectRow && purgedMs > 0 && added.modifiedMs() <= purgedMs) {
+        boolean mayBePurged = purgedMs > 0 && added.modifiedMs() <= purgedMs;
+        // The commit of an undeleted object has already been checked, as that of any restore.
+        if (added instanceof ObjectRow && mayBePurged && !origin.undeleted()) {
             return rejected(
                     Rejection.INVALID_ARGUMENT,
                     "the key was purged at the target after this version was written");
@@ -140,13 +147,21 @@ public final class ReplicationDecider {
                         command,
                         sequence,
                         added.id(),
-                        ReplicationState.of(ReplicationStatus.REPLICA, origin.name())));
+                        ReplicationState.of(statusOf(origin, state), origin.name())));
         return new Decision<>(
                 events,
                 decision.reply() instanceof ObjectWritten written && added instanceof ObjectRow row
                         ? ObjectWritten.of(row.version(), origin.name())
                                 .withExpiry(written.expiry())
                         : new ObjectAccepted(origin.name(), true));
+    }
+
+    /** An undeleted version is replicated like any new one. */
+    private static ReplicationStatus statusOf(ReplicaOrigin origin, ObjectState state) {
+        if (!origin.undeleted()) {
+            return ReplicationStatus.REPLICA;
+        }
+        return state.rules().replicated() ? ReplicationStatus.PENDING : ReplicationStatus.EXCLUDED;
     }
 
     private static ObjectEvent movedTo(ObjectEvent created, long sequence, boolean isNull) {

@@ -189,8 +189,9 @@ public final class StreamReferences {
             DataRelocated moved,
             CommandPosition position,
             List<StreamEvent> derived) {
-        if (before.find(new ExactVersion(moved.sequence(), moved.version()))
-                instanceof ObjectRow row) {
+        if (!moved.removed()
+                && before.find(new ExactVersion(moved.sequence(), moved.version()))
+                        instanceof ObjectRow row) {
             reference(
                     new ObjectName(moved.bucket(), moved.key()),
                     ownerOf(row),

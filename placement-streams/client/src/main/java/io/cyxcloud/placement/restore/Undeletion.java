@@ -1,0 +1,305 @@
+package io.cyxcloud.placement.restore;
+
+import io.cyxcloud.events.object.Annotation;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectIdentity;
+import io.cyxcloud.events.object.ReplicaOrigin;
+import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.object.WriteMethod;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.api.FoundVersion;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.OutOfHistoryException;
+import io.cyxcloud.placement.api.query.DeletedVersion;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ObjectPage;
+import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.api.row.VersionRow;
+import io.cyxcloud.placement.restore.PointInTimeRestore.Guard;
+import io.cyxcloud.placement.restore.PointInTimeRestore.Quotas;
+import io.cyxcloud.placement.restore.RestoreStep.Outcome;
+import io.cyxcloud.placement.restore.core.KeyChange;
+import io.cyxcloud.placement.restore.core.ListingDiff;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings back deleted keys: each is a {@link PointInTimeRestore} to the moment before its own
+ * deletion. It only adds versions. A key that has an object is left alone, so it is idempotent.
+ *
+ * <p>It can also bring back the versions that were deleted by their ids. Like replicas, they get
+ * their former ids, times and positions. The newest goes first, so that an old one is never
+ * current.
+ *
+ * <p>Blocking and thread-safe. A dry run also works for a deleted bucket, but only names its keys.
+ */
+public final class Undeletion implements Restore {
+    /**
+     * The deletions to undo.
+     *
+     * @param sinceMs the log time of the earliest, Unix ms
+     * @param versions whether to bring back deleted versions. A key that has any gets only those
+     */
+    public record Scope(long sinceMs, boolean versions) {}
+
+    /** A longer pause separates two runs of deletions. It outlasts the failover of a machine. */
+    private static final long PAUSE_MS_MAX = 60_000;
+
+    private final Metadata metadata;
+    private final BucketId bucket;
+    private final boolean isBucketDeleted;
+    private final Scope scope;
+    private final List<Long> startMs;
+    private final long horizonMs;
+    private final RequestOrigin origin;
+    private final Supplier<UUID> ids;
+    private final Supplier<Quotas> batchQuotas;
+
+    /** A dry run stores nothing, so reloading the usage would forget its earlier batches. */
+    private @Nullable Quotas plannedQuotas; // guarded by this
+
+    /** Takes the arguments of a {@link PointInTimeRestore}, with a scope instead of a point. */
+    public Undeletion(
+            Metadata metadata,
+            BucketRow bucket,
+            Scope scope,
+            List<Long> startMs,
+            RequestOrigin origin,
+            Supplier<UUID> ids,
+            Supplier<Quotas> batchQuotas) {
+        this.metadata = metadata.pinnedTo(bucket);
+        this.bucket = bucket.bucket();
+        this.isBucketDeleted =
+                metadata.bucket(bucket.name())
+                        .filter(row -> row.bucket().equals(bucket.bucket()))
+                        .isEmpty();
+        this.scope = scope;
+        this.startMs = List.copyOf(startMs);
+        this.horizonMs = metadata.history().horizonMs();
+        this.origin = origin;
+        this.ids = ids;
+        this.batchQuotas = batchQuotas;
+    }
+
+    /** Returns when the last run of some deletions began, in Unix ms, or 0 if there are none. */
+    public static long lastRunMs(List<Long> deletionTimesMs) {
+        long firstMs = 0;
+        for (long timeMs : deletionTimesMs.stream().sorted(Comparator.reverseOrder()).toList()) {
+            if (firstMs - timeMs > PAUSE_MS_MAX) {
+                break;
+            }
+            firstMs = timeMs;
+        }
+        return firstMs;
+    }
+
+    @Override
+    public ListingDiff changes(String prefix, String after, int changesMax) {
+        var query = new ListQuery(bucket, prefix, "", after, ListQuery.KEYS_MAX);
+        return ListingDiff.of(
+                metadata.listDeleted(query, scope.sinceMs(), scope.versions()),
+                ObjectPage.EMPTY,
+                changesMax);
+    }
+
+    @Override
+    public List<RestoreStep> undo(List<KeyChange> changes, Guard guard, boolean dryRun) {
+        if (isBucketDeleted && dryRun) {
+            return changes.stream().map(one -> RestoreStep.of(one, Outcome.PLANNED, "")).toList();
+        }
+        Quotas quotas = dryRun ? plannedQuotas() : batchQuotas.get();
+        Function<KeyChange, List<RestoreStep>> undo = one -> undoKey(one, guard, quotas, dryRun);
+        return changes.stream()
+                .gather(Gatherers.mapConcurrent(PointInTimeRestore.KEYS_IN_FLIGHT_MAX, undo))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private synchronized Quotas plannedQuotas() {
+        if (plannedQuotas == null) {
+            plannedQuotas = batchQuotas.get();
+        }
+        return plannedQuotas;
+    }
+
+    private List<RestoreStep> undoKey(
+            KeyChange change, Guard guard, Quotas quotas, boolean dryRun) {
+        DeletedVersion newest = scope.versions() ? below(change.key(), Long.MAX_VALUE) : null;
+        if (newest != null) {
+            return undoVersions(change, newest, guard, quotas, dryRun);
+        }
+        long timeMs = Objects.requireNonNull(change.before()).sinceMs() - 1;
+        try {
+            // A key that was listed only for its versions has no time.
+            if (timeMs > 0) {
+                var restore =
+                        new PointInTimeRestore(
+                                metadata,
+                                bucket,
+                                Point.at(timeMs),
+                                timeMs + horizonMs,
+                                startMs,
+                                origin,
+                                ids,
+                                batchQuotas);
+                return Stream.ofNullable(restore.undoKey(change, guard, quotas, false, dryRun))
+                        .toList();
+            }
+        } catch (OutOfHistoryException _) {
+            // The window has moved on since the listing.
+        }
+        return List.of(impossible(change, "its data has left the history window"));
+    }
+
+    /** Stops at a version that stays deleted, because the next one could become current. */
+    private List<RestoreStep> undoVersions(
+            KeyChange change, DeletedVersion newest, Guard guard, Quotas quotas, boolean dryRun) {
+        List<RestoreStep> steps = new ArrayList<>();
+        DeletedVersion next = newest;
+        while (next != null) {
+            VersionRow version = next.version();
+            if (version == null) {
+                steps.add(impossible(change, "a purge of the key has removed its deleted versions"));
+                break;
+            }
+            RestoreStep step = undoVersion(change, next, version, guard, quotas, dryRun);
+            next = below(change.key(), version.sequence());
+            if (step != null) {
+                boolean stops = !step.changes() && next != null;
+                steps.add(
+                        step.withDetail(
+                                "version %s%s%s"
+                                        .formatted(
+                                                version.name().text(),
+                                                stops ? " and older ones" : "",
+                                                step.changes() ? "" : ": " + step.detail())));
+                next = stops ? null : next;
+            }
+        }
+        return steps;
+    }
+
+    /** Returns null if the version exists again. */
+    private @Nullable RestoreStep undoVersion(
+            KeyChange change,
+            DeletedVersion deleted,
+            VersionRow version,
+            Guard guard,
+            Quotas quotas,
+            boolean dryRun) {
+        String key = change.key();
+        FoundVersion named = metadata.find(bucket, key, version.name());
+        VersionRow existing = named.row() != null ? named.row() : named.marker();
+        if (existing != null) {
+            return existing.sequence() == version.sequence()
+                    ? null
+                    : impossible(change, "another version has its id");
+        }
+        ObjectRow past = deleted.row();
+        ObjectRow current = metadata.object(bucket, key).orElse(null);
+        List<Annotation> annotations =
+                past == null
+                        ? List.of()
+                        : Point.at(deleted.deletedMs() - 1)
+                                .annotations(metadata, bucket, key, past)
+                                .orElse(null);
+        if (annotations == null) {
+            return impossible(change, "its data has left the history window");
+        }
+        List<Map<String, String>> latestTags =
+                current == null ? List.of() : List.of(current.version().attributes().tags());
+        var found = new FoundVersion(past, deleted.marker(), true, null, 0, latestTags, null);
+        if (!guard.allows(key, found, annotations, current)) {
+            return impossible(change, "your policies do not allow it");
+        }
+        if (current != null && current.sequence() < version.sequence()) {
+            return impossible(change, "it would hide the current object");
+        }
+        Optional<String> excess =
+                past == null
+                        ? Optional.empty()
+                        : quotas.reserve(PointInTimeRestore.growth(past, annotations, null));
+        if (excess.isPresent()) {
+            return impossible(change, excess.get());
+        }
+        return dryRun
+                ? RestoreStep.of(change, Outcome.PLANNED, "")
+                : PointInTimeRestore.stepOf(change, apply(key, deleted, version, annotations));
+    }
+
+    /** Sends the command. A packed version is looked up again if its copy lease has ended. */
+    private ObjectReply apply(
+            String key, DeletedVersion first, VersionRow version, List<Annotation> annotations) {
+        DeletedVersion deleted = first;
+        for (int attempt = 1; ; attempt++) {
+            ObjectReply reply = metadata.execute(command(key, deleted, version, annotations));
+            if (attempt == PointInTimeRestore.ATTEMPTS_MAX
+                    || !(reply instanceof ObjectRejected rejected
+                            && rejected.reason() == Rejection.LEASE_EXPIRED)) {
+                return reply;
+            }
+            deleted = below(key, version.sequence() + 1);
+            if (deleted == null || deleted.row() == null || !deleted.row().id().equals(version.id())) {
+                return reply;
+            }
+        }
+    }
+
+    private ObjectCommand.ForKey command(
+            String key, DeletedVersion deleted, VersionRow version, List<Annotation> annotations) {
+        var id = new CommandId(ids.get());
+        var position =
+                new WriteCondition.Imported(
+                        null, "", null, new ReplicaOrigin(version.sequence(), version.name(), true));
+        ObjectRow past = deleted.row();
+        if (past == null) {
+            return new DeleteObject(
+                    id, bucket, key, position, version.modifiedMs(), null, false, origin);
+        }
+        long timeMs = deleted.deletedMs() - 1;
+        long leaseEndMs = timeMs + horizonMs;
+        return new CommitObject(
+                id,
+                bucket,
+                key,
+                past.version()
+                        .withIdentity(
+                                new ObjectIdentity(new VersionId(id.value()), past.modifiedMs()))
+                        .withBody(past.version().body().withLease(leaseEndMs)),
+                position,
+                WriteMethod.PUT,
+                timeMs,
+                annotations.stream()
+                        .map(one -> one.withBody(one.body().withLease(leaseEndMs)))
+                        .toList(),
+                origin,
+                deleted.copyLease());
+    }
+
+    private @Nullable DeletedVersion below(String key, long sequence) {
+        return metadata.deletedVersion(bucket, key, scope.sinceMs(), sequence).orElse(null);
+    }
+
+    private static RestoreStep impossible(KeyChange change, String reason) {
+        return RestoreStep.of(change, Outcome.IMPOSSIBLE, reason);
+    }
+}
