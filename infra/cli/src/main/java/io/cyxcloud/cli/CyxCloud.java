@@ -22,6 +22,7 @@ import io.cyxcloud.cli.objects.BucketsCommand;
 import io.cyxcloud.cli.objects.ObjectsCommand;
 import io.cyxcloud.cli.objects.PurgesCommand;
 import io.cyxcloud.cli.objects.TrimHistoryCommand;
+import io.cyxcloud.cli.objects.UndeleteCommand;
 import io.cyxcloud.cli.recovery.RecoverCommand;
 import io.cyxcloud.cli.recovery.SalvageCommand;
 import io.cyxcloud.cli.recovery.VerifyCommand;
@@ -116,6 +117,7 @@ public final class CyxCloud {
                     JobCommand.class,
                     RemoveCommand.class,
                     RemoveBucketCommand.class,
+                    UndeleteCommand.class,
                     MoveCommand.class,
                     CatCommand.class,
                     StatCommand.class,

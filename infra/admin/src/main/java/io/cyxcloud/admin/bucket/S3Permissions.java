@@ -7,6 +7,7 @@ import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.DeletedBucket;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.s3.auth.AuthorizedBucket;
 import io.cyxcloud.s3.auth.BucketAccessCache;
@@ -80,6 +81,18 @@ public final class S3Permissions {
                         () -> {});
     }
 
+    /** Returns the permissions in a deleted bucket, under the policy and the ACL that it had. */
+    public static S3Permissions ofDeleted(AdminCluster cluster, Caller caller, DeletedBucket bucket)
+            throws IOException, InterruptedException {
+        Metadata metadata = cluster.metadata().withSettingsOf(bucket);
+        return new S3Permissions(
+                metadata,
+                new BucketAccessCache(metadata),
+                Regions.of(cluster.config().gateway().region()),
+                caller,
+                bucket.row());
+    }
+
     /**
      * Returns the permissions in a bucket, or throws {@link AdminException} if it does not exist.
      */
@@ -133,8 +146,16 @@ public final class S3Permissions {
 
     /** Returns whether a past state may be read, as GetObject with a time decides it. */
     public boolean mayReadPast(String key, ObjectRow row, List<Map<String, String>> latestTags) {
-        List<Action> actions =
-                List.of(Action.GET_OBJECT, Action.GET_OBJECT_VERSION, Action.GET_OBJECT_AS_OF);
+        return mayRead(
+                List.of(Action.GET_OBJECT, Action.GET_OBJECT_VERSION, Action.GET_OBJECT_AS_OF),
+                key,
+                row,
+                latestTags);
+    }
+
+    /** Like {@link #mayReadPast}, with other actions. */
+    public boolean mayRead(
+            List<Action> actions, String key, ObjectRow row, List<Map<String, String>> latestTags) {
         AuthorizedBucket target =
                 new AuthorizedBucket(
                         metadata,

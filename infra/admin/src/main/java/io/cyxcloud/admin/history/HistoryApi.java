@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * or a time in ISO 8601 or Unix ms.
  */
 public final class HistoryApi {
+    /** Limits the window to a bucket's lifetime, if the caller may list the prefix's history. */
+    public record WindowRequest(@Nullable String bucket, @Nullable String prefix) {}
+
     public record Window(long fromMs, long nowMs) {}
 
     public record State(long sizeBytes, String etag) {}
@@ -132,14 +135,14 @@ public final class HistoryApi {
     /** The disks' use. The used bytes include deleted shards that await compaction. */
     public record Space(long liveBytes, long usedBytes, long fullDisks, int disks) {}
 
-    public static final Endpoint<None, Window> WINDOW =
+    public static final Endpoint<WindowRequest, Window> WINDOW =
             Endpoint.get(
                             "getHistoryWindow",
                             "/history/window",
                             "admin:GetHistory",
-                            None.class,
+                            WindowRequest.class,
                             Window.class,
-                            "Return the times that can be read and restored.")
+                            "Return the times that can be read and restored, in all buckets or in one.")
                     .with(Endpoint.Access.OWN);
     public static final Endpoint<DiffRequest, Diff> DIFF =
             Endpoint.get(

@@ -25,7 +25,7 @@ import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.client.HistoryTrim;
 import io.cyxcloud.placement.restore.Point;
-import io.cyxcloud.placement.restore.PointInTimeRestore;
+import io.cyxcloud.placement.restore.Restore;
 import io.cyxcloud.placement.restore.core.KeyChange;
 import io.cyxcloud.placement.restore.core.ListingDiff;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
@@ -37,8 +37,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements the endpoints for history and restores. */
@@ -49,7 +51,7 @@ public final class HistoryRoutes {
 
     public static List<Route<?, ?>> of(AdminCluster cluster) {
         return List.of(
-                Route.of(HistoryApi.WINDOW, (_, _) -> window(cluster)),
+                Route.of(HistoryApi.WINDOW, (caller, request) -> window(cluster, caller, request)),
                 new Route<>(
                         HistoryApi.ACTIVITY,
                         request -> PolicyRequest.arn(request.bucket()),
@@ -67,13 +69,39 @@ public final class HistoryRoutes {
                 new Route<>(
                         HistoryApi.RESTORE,
                         request -> PolicyRequest.arn(request.bucket()),
-                        (caller, request) -> restore(cluster, caller, request)));
+                        (caller, request) -> restore(cluster, caller, request)),
+                new Route<>(
+                        UndeleteApi.KEYS,
+                        request -> PolicyRequest.arn(request.bucket()),
+                        (caller, request) -> new UndeleteRoutes(cluster, caller).keys(request)),
+                Route.of(
+                        UndeleteApi.BUCKETS,
+                        (caller, request) -> new UndeleteRoutes(cluster, caller).buckets(request)),
+                new Route<>(
+                        UndeleteApi.UNDELETE,
+                        request -> PolicyRequest.arn(request.bucket()),
+                        (caller, request) ->
+                                new UndeleteRoutes(cluster, caller).undelete(request)));
     }
 
     private static HistoryApi.Window window(AdminCluster cluster)
             throws IOException, InterruptedException {
         return new HistoryApi.Window(
                 cluster.metadata().history().fromMs(), System.currentTimeMillis());
+    }
+
+    private static HistoryApi.Window window(
+            AdminCluster cluster, Caller caller, HistoryApi.WindowRequest request)
+            throws IOException, InterruptedException {
+        HistoryApi.Window all = window(cluster);
+        BucketRow bucket =
+                Optional.ofNullable(request.bucket())
+                        .flatMap(cluster.metadata()::bucket)
+                        .orElse(null);
+        String prefix = Objects.requireNonNullElse(request.prefix(), "");
+        return bucket != null && S3Permissions.of(cluster, caller, bucket).mayListHistory(prefix)
+                ? new HistoryApi.Window(Math.max(all.fromMs(), bucket.createdMs()), all.nowMs())
+                : all;
     }
 
     private static HistoryApi.Window trim(
@@ -251,9 +279,6 @@ public final class HistoryRoutes {
                         caller.requestOrigin(request.bucket()),
                         metadata.history().endsMs(),
                         request.printSteps());
-        // Rejects an expired time.
-        PointInTimeRestore restore =
-                plan.open(metadata, bucket, RestoreJob.quotas(cluster, bucket));
         String subject =
                 "%s/%s to %s"
                         .formatted(
@@ -262,19 +287,42 @@ public final class HistoryRoutes {
                                 to.snapshot() == null
                                         ? Instant.ofEpochMilli(to.timeMs())
                                         : request.to());
-        if (request.dryRun()) {
-            return Jobs.of(cluster)
-                    .start(
-                            caller,
-                            HistoryApi.RESTORE,
-                            "Preview a restore of " + subject,
-                            RestoreJob.preview(restore, plan, permissions::refreshed));
-        }
+        var access = UndeleteAccess.of(cluster, caller, permissions);
+        return request.dryRun()
+                ? preview(cluster, access, access::refreshed, plan, "a restore of " + subject)
+                : start(cluster, caller, bucket, plan, "Restore " + subject, request.rate());
+    }
+
+    static JobApi.Job preview(
+            AdminCluster cluster,
+            UndeleteAccess first,
+            Supplier<UndeleteAccess> current,
+            RestorePlan plan,
+            String subject)
+            throws IOException, InterruptedException {
+        BucketRow bucket = first.permissions().bucket();
+        Restore restore = plan.open(cluster.metadata(), bucket, RestoreJob.quotas(cluster, bucket));
+        return Jobs.of(cluster)
+                .start(
+                        first.caller(),
+                        HistoryApi.RESTORE,
+                        "Preview " + subject,
+                        RestoreJob.preview(restore, plan, current));
+    }
+
+    static JobApi.Job start(
+            AdminCluster cluster,
+            Caller caller,
+            BucketRow bucket,
+            RestorePlan plan,
+            String description,
+            int rate)
+            throws IOException, InterruptedException {
+        Metadata metadata = cluster.metadata();
+        // Rejects an expired time.
+        var _ = plan.open(metadata, bucket, RestoreJob.quotas(cluster, bucket));
         JobRoutes.admitRestore(metadata, caller, bucket);
-        JobRow job =
-                JobRoutes.create(
-                        caller, JobKind.RESTORE, bucket, "Restore " + subject, plan, false);
-        return JobRoutes.start(
-                metadata, StoredCaller.attach(cluster, job.withRate(request.rate()), caller));
+        JobRow job = JobRoutes.create(caller, JobKind.RESTORE, bucket, description, plan, false);
+        return JobRoutes.start(metadata, StoredCaller.attach(cluster, job.withRate(rate), caller));
     }
 }

@@ -18,7 +18,9 @@ import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.restore.PointInTimeRestore;
+import io.cyxcloud.placement.restore.Restore;
 import io.cyxcloud.placement.restore.RestoreStep;
+import io.cyxcloud.placement.restore.Undeletion;
 import io.cyxcloud.placement.restore.core.ListingDiff;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.policy.core.Action;
@@ -33,8 +35,8 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * Restores a time or a snapshot page by page, or previews that. It changes only the keys that its
- * caller's current S3 permissions and the quotas allow, and reports the others.
+ * Restores a time, a snapshot or deleted keys page by page, or previews that. It changes only the
+ * keys that its caller's current S3 permissions and the quotas allow, and reports the others.
  */
 public final class RestoreJob {
     private static final int PREVIEW_LISTED_MAX = 500;
@@ -42,28 +44,28 @@ public final class RestoreJob {
     /** These are part of every save of the job. */
     private static final int LISTED_MAX = 20;
 
-    private final PointInTimeRestore restore;
+    private final Restore restore;
     private final RestorePlan plan;
-    private final Supplier<S3Permissions> permissions;
+    private final Supplier<UndeleteAccess> access;
     private volatile RestoreResult at;
     private boolean isComplete;
 
     private RestoreJob(
-            PointInTimeRestore restore,
+            Restore restore,
             RestorePlan plan,
-            Supplier<S3Permissions> permissions,
+            Supplier<UndeleteAccess> access,
             RestoreResult start) {
         this.restore = restore;
         this.plan = plan;
-        this.permissions = permissions;
+        this.access = access;
         this.at = start;
     }
 
     /** Returns the work of a dry run. */
     static Jobs.Work preview(
-            PointInTimeRestore restore, RestorePlan plan, Supplier<S3Permissions> permissions) {
+            Restore restore, RestorePlan plan, Supplier<UndeleteAccess> access) {
         return progress -> {
-            var job = new RestoreJob(restore, plan, permissions, RestoreResult.START);
+            var job = new RestoreJob(restore, plan, access, RestoreResult.START);
             while (!job.isComplete) {
                 job.lines(job.nextPage(ListQuery.KEYS_MAX, true)).forEach(progress::print);
                 progress.set(job.at.count(), 0);
@@ -82,7 +84,7 @@ public final class RestoreJob {
                 new RestoreJob(
                         plan.open(run.metadata(), run.bucket(), quotas(cluster, run.bucket())),
                         plan,
-                        permissionsOf(cluster, run),
+                        accessOf(cluster, run),
                         JobStore.cursor(run.job(), RestoreResult.class)
                                 .orElse(RestoreResult.START));
         return new JobWork() {
@@ -107,29 +109,33 @@ public final class RestoreJob {
         };
     }
 
-    /** Reads the owner's quota, because a worker may not follow the users' events. */
     static QuotaEnforcer quotas(AdminCluster cluster, BucketRow bucket)
+            throws IOException, InterruptedException {
+        return QuotaEnforcer.ofOwner(cluster.metadata(), ownerQuota(cluster, bucket));
+    }
+
+    /** Reads the owner's quota, because a worker may not follow the users' events. */
+    static Quota ownerQuota(AdminCluster cluster, BucketRow bucket)
             throws IOException, InterruptedException {
         List<UserRow> users =
                 bucket.owner().equals(RootCredentials.OWNER_ID)
                         ? List.of()
                         : UserRegistry.of(cluster).users();
-        return QuotaEnforcer.ofOwner(
-                cluster.metadata(),
-                users.stream()
-                        .filter(user -> user.ownerId().equals(bucket.owner()))
-                        .map(UserRow::quota)
-                        .findFirst()
-                        .orElse(Quota.NONE));
+        return users.stream()
+                .filter(user -> user.ownerId().equals(bucket.owner()))
+                .map(UserRow::quota)
+                .findFirst()
+                .orElse(Quota.NONE);
     }
 
-    private static Supplier<S3Permissions> permissionsOf(AdminCluster cluster, JobRun run)
+    private static Supplier<UndeleteAccess> accessOf(AdminCluster cluster, JobRun run)
             throws IOException, InterruptedException {
         Caller caller = StoredCaller.of(cluster, run.job());
-        S3Permissions first = S3Permissions.of(cluster, caller, run.bucket());
+        var first =
+                UndeleteAccess.of(cluster, caller, S3Permissions.of(cluster, caller, run.bucket()));
         String action = HistoryApi.RESTORE.action();
         return () -> {
-            for (String resource : List.of("*", PolicyRequest.arn(first.bucket().name()))) {
+            for (String resource : List.of("*", PolicyRequest.arn(run.bucket().name()))) {
                 if (caller.refreshed().isDenied(action, resource)) {
                     throw caller.denial(action, resource);
                 }
@@ -147,7 +153,7 @@ public final class RestoreJob {
                         .filter(change -> plan.key() == null || plan.key().equals(change.key()))
                         .gather(Gatherers.windowFixed(PointInTimeRestore.KEYS_IN_FLIGHT_MAX))
                         .flatMap(batch ->
-                                restore.undo(batch, guard(permissions.get()), dryRun).stream())
+                                restore.undo(batch, guard(access.get()), dryRun).stream())
                         .toList();
         String last = diff.next();
         // A single key is the first that has its prefix.
@@ -176,7 +182,9 @@ public final class RestoreJob {
         return plan.printsSteps() ? page.stream().map(Json::text).toList() : List.of();
     }
 
-    private static PointInTimeRestore.Guard guard(S3Permissions permissions) {
+    private PointInTimeRestore.Guard guard(UndeleteAccess now) {
+        S3Permissions permissions = now.permissions();
+        Undeletion.Scope deletions = plan.deletions();
         return (key, found, annotations, current) -> {
             ObjectRow past = found.row();
             if (past == null) {
@@ -187,7 +195,11 @@ public final class RestoreJob {
                     current != null && current.version().etag().equals(past.version().etag())
                             ? current.version().attributes()
                             : ObjectAttributes.DEFAULT;
-            return permissions.mayReadPast(key, past, found.latestTags())
+            boolean mayRead =
+                    deletions == null
+                            ? permissions.mayReadPast(key, past, found.latestTags())
+                            : now.mayRead(deletions, key, past, found);
+            return mayRead
                     && permissions.mayWrite(key, past.version())
                     && (annotations.isEmpty()
                             || permissions.allows(Action.PUT_OBJECT_ANNOTATION, key))

@@ -8,6 +8,7 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.query.SharedPurge;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.DeletedBucket;
 import io.cyxcloud.placement.clone.Clones;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
         copies = List.copyOf(copies);
     }
 
-    /** Looks up the bucket names. A deleted bucket is shown by its id. */
+    /** Looks up the {@link #bucketNames}. */
     static CopyReport of(List<SharedPurge> shared, Metadata metadata) {
         Map<BucketId, String> names =
                 bucketNames(
@@ -130,13 +131,16 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
         return lines;
     }
 
-    /** Returns the name of each bucket, or its id if it was deleted. */
+    /** Returns the name of each bucket, or its id if it can no longer be undeleted. */
     static Map<BucketId, String> bucketNames(Metadata metadata, Stream<BucketId> buckets) {
         Map<BucketId, String> names = new HashMap<>();
         buckets.forEach(id -> names.put(id, id.value().toString()));
         if (!names.isEmpty()) {
-            metadata.bucketPages(new FindBuckets("", "", null, FindBuckets.COUNT_MAX))
-                    .flatMap(List::stream)
+            Stream.concat(
+                            metadata.bucketPages(
+                                            new FindBuckets("", "", null, FindBuckets.COUNT_MAX))
+                                    .flatMap(List::stream),
+                            metadata.deletedBuckets("").map(DeletedBucket::row))
                     .forEach(row -> {
                         names.replace(row.bucket(), row.name());
                         names.replace(row.bucket().retained(), row.name());

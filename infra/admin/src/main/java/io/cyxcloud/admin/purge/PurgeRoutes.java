@@ -23,15 +23,18 @@ import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.DeletedBucket;
 import io.cyxcloud.placement.api.row.PurgeRow;
 import io.cyxcloud.s3.policy.core.Action;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Implements the endpoints for purges. */
 public final class PurgeRoutes {
@@ -67,8 +70,9 @@ public final class PurgeRoutes {
 
     private CopyReport purge(Caller caller, PurgeApi.Request request)
             throws IOException, InterruptedException {
+        List<DeletedBucket> deleted = cluster.metadata().deletedBucketsNamed(request.bucket());
         VersionName version = BucketRoutes.version(request.versionId());
-        S3Permissions permissions = S3Permissions.of(cluster, caller, request.bucket());
+        S3Permissions permissions = permissions(caller, request.bucket(), deleted);
         if (request.bypassGovernance()
                 && caller.origin() != Caller.Origin.CERTIFICATE
                 && !permissions.allows(Action.BYPASS_GOVERNANCE_RETENTION, request.key())) {
@@ -91,12 +95,16 @@ public final class PurgeRoutes {
                         by,
                         request.bypassGovernance(),
                         caller.requestOrigin(bucket.name()));
-        if (cluster.metadata().pinnedTo(bucket).execute(command)
-                instanceof ObjectRejected rejected) {
-            throw AdminException.conflict(
-                    "nothing was purged: %s: %s%s"
-                            .formatted(rejected.reason(), rejected.detail(), advice(rejected)));
-        }
+        // An administrator of this bucket has no say in what another account once had there.
+        boolean reachesAll = caller.isAllowed(PurgeApi.OBJECT.action(), "*");
+        execute(
+                command,
+                bucket,
+                deleted.stream()
+                        .map(DeletedBucket::row)
+                        .filter(one -> !one.bucket().equals(bucket.bucket()))
+                        .filter(one -> reachesAll || one.owner().equals(bucket.owner()))
+                        .toList());
         if (request.purgeNow()) {
             progress().append(new PurgeRequested(by));
         }
@@ -109,9 +117,55 @@ public final class PurgeRoutes {
                 : copies.limitedTo(bucket.name());
     }
 
-    private static String advice(ObjectRejected rejected) {
+    /** Returns the permissions in the bucket that has a name, or else in the last that had it. */
+    private S3Permissions permissions(Caller caller, String name, List<DeletedBucket> deleted)
+            throws IOException, InterruptedException {
+        return deleted.isEmpty() || cluster.metadata().bucket(name).isPresent()
+                ? S3Permissions.of(cluster, caller, name)
+                : S3Permissions.ofDeleted(
+                        cluster,
+                        caller,
+                        Collections.max(
+                                deleted, Comparator.comparingLong(DeletedBucket::deletedMs)));
+    }
+
+    /** Purges a key in a bucket, and in the deleted ones of its name, which can be undeleted. */
+    private void execute(PurgeObject command, BucketRow bucket, List<BucketRow> deleted)
+            throws IOException, InterruptedException {
+        ObjectRejected refusal = null;
+        boolean hasPurged = false;
+        for (BucketRow one : Stream.concat(Stream.of(bucket), deleted.stream()).toList()) {
+            if (!(cluster.metadata().pinnedTo(one).execute(command.withBucket(one.bucket()))
+                    instanceof ObjectRejected rejected)) {
+                hasPurged = true;
+            } else if (!isUnknown(rejected)) {
+                throw refused(
+                        hasPurged
+                                ? "an earlier bucket of this name was not purged"
+                                : "nothing was purged",
+                        rejected);
+            } else if (refusal == null) {
+                refusal = rejected;
+            }
+        }
+        if (!hasPurged) {
+            throw refused("nothing was purged", Objects.requireNonNull(refusal));
+        }
+    }
+
+    private static AdminException refused(String result, ObjectRejected rejected) {
+        return AdminException.conflict(
+                "%s: %s: %s%s"
+                        .formatted(result, rejected.reason(), rejected.detail(), advice(rejected)));
+    }
+
+    private static boolean isUnknown(ObjectRejected rejected) {
         return rejected.reason() == Rejection.NO_SUCH_KEY
-                        || rejected.reason() == Rejection.NO_SUCH_VERSION
+                || rejected.reason() == Rejection.NO_SUCH_VERSION;
+    }
+
+    private static String advice(ObjectRejected rejected) {
+        return isUnknown(rejected)
                 ? ". If it has left the history window, 'cyxcloud purges --now --wait' removes what remains"
                 : "";
     }

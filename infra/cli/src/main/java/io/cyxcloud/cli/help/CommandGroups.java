@@ -28,7 +28,7 @@ public final class CommandGroups {
                             "ls mb rb cp mv mirror rm cat stat du presign"),
                     new Group(
                             "Data management",
-                            "bucket object trim-history purges classes migrate replication job"),
+                            "undelete bucket object trim-history purges classes migrate replication job"),
                     new Group("Users and keys", "user keys pki"),
                     new Group(
                             "Cluster operations",

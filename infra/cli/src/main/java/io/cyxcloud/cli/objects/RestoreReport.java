@@ -63,7 +63,10 @@ final class RestoreReport {
         } else {
             out.println(
                     step.changes()
-                            ? action + " " + Terminal.escape(step.key())
+                            ? action
+                                    + " "
+                                    + Terminal.escape(step.key())
+                                    + (step.detail().isEmpty() ? "" : ", " + step.detail())
                             : "NOT "
                                     + action
                                     + " "

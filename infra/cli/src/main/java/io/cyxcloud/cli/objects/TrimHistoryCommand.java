@@ -70,7 +70,7 @@ public final class TrimHistoryCommand implements Callable<Integer> {
         var _ = request.duration();
         try (AdminClient client = admin.open("trim-history")) {
             // These fail before the prompt if metadata is unavailable or the caller is denied.
-            var _ = client.call(HistoryApi.WINDOW, None.VALUE);
+            var _ = client.call(HistoryApi.WINDOW, new HistoryApi.WindowRequest(null, null));
             HistoryApi.Space before = client.call(HistoryApi.SPACE, None.VALUE);
             String prompt =
                     "Objects deleted or overwritten more than %s ago will be lost for good, in all"

@@ -58,6 +58,10 @@ public final class RemoveBucketCommand implements Callable<Integer> {
             long deleted = force ? contents.empty() : 0;
             contents.deleteBucket();
             Terminal.printResult(spec, json, new Done(remote.bucket(), deleted));
+            Terminal.note(
+                    spec,
+                    "to undo this within CyxCloud's history window: cyxcloud undelete s3://"
+                            + remote.bucket());
         } catch (OperatorException e) {
             if (!force && RejectedRequestException.statusOf(e) == HttpURLConnection.HTTP_CONFLICT) {
                 throw new OperatorException(

@@ -111,6 +111,16 @@ public final class UserCredentials implements Credentials {
                 .with(read == null ? EntityLabels.NONE : read.labels(Entity.role(session.role())));
     }
 
+    /** See {@link AccessKeys#policiesSinceMs}. */
+    public long policiesSinceMs(Credential principal) {
+        AccessKeys known = users;
+        if (known == null) {
+            throw S3Error.SERVICE_UNAVAILABLE.failure(
+                    "The policies have not been read yet. Please try again.");
+        }
+        return known.policiesSinceMs(principal);
+    }
+
     @Override
     public Quota quota(String ownerId) {
         AccessKeys known = users;

@@ -9,17 +9,22 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.restore.Point;
 import io.cyxcloud.placement.restore.PointInTimeRestore;
+import io.cyxcloud.placement.restore.Restore;
+import io.cyxcloud.placement.restore.Undeletion;
 import io.cyxcloud.s3.quota.QuotaEnforcer;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The parameters of a restore.
  *
+ * @param to ignored by an undelete
  * @param key the only key to restore; null for all that have the prefix
  * @param startMs the end of each partition's history at the request; later changes are left alone
  * @param printsSteps whether the job's output has every change
+ * @param deletions the deletions to undo; null unless this is an undelete
  */
 public record RestorePlan(
         Point to,
@@ -27,7 +32,19 @@ public record RestorePlan(
         @Nullable String key,
         RequestOrigin origin,
         List<Long> startMs,
-        boolean printsSteps) {
+        boolean printsSteps,
+        Undeletion.@Nullable Scope deletions) {
+    /** Creates the plan of a restore to a point. */
+    public RestorePlan(
+            Point to,
+            String prefix,
+            @Nullable String key,
+            RequestOrigin origin,
+            List<Long> startMs,
+            boolean printsSteps) {
+        this(to, prefix, key, origin, startMs, printsSteps, null);
+    }
+
     /** Returns whether an unfinished restore reads a snapshot. */
     public static boolean needs(Metadata metadata, String bucket, BucketId snapshot) {
         return new JobStore(metadata)
@@ -38,14 +55,12 @@ public record RestorePlan(
     }
 
     /** Prepares the restore, and throws as its constructor does. */
-    public PointInTimeRestore open(Metadata metadata, BucketRow bucket, QuotaEnforcer quotas) {
-        return new PointInTimeRestore(
-                metadata,
-                bucket,
-                to,
-                startMs,
-                origin,
-                UUID::randomUUID,
-                () -> quotas.startBatch(bucket)::apply);
+    public Restore open(Metadata metadata, BucketRow bucket, QuotaEnforcer quotas) {
+        Supplier<PointInTimeRestore.Quotas> batches = () -> quotas.startBatch(bucket)::apply;
+        return deletions == null
+                ? new PointInTimeRestore(
+                        metadata, bucket, to, startMs, origin, UUID::randomUUID, batches)
+                : new Undeletion(
+                        metadata, bucket, deletions, startMs, origin, UUID::randomUUID, batches);
     }
 }

@@ -25,7 +25,7 @@ import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.client.QuotaDocument;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.placement.restore.Point;
-import io.cyxcloud.placement.restore.PointInTimeRestore;
+import io.cyxcloud.placement.restore.Restore;
 import io.cyxcloud.placement.restore.RestoreStep.Outcome;
 import io.cyxcloud.s3.quota.QuotaEnforcer;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
@@ -93,7 +93,7 @@ class RestoreQuotaTest {
     }
 
     private Outcome restore(String key, Point to, Quota ownerQuota) {
-        PointInTimeRestore restore =
+        Restore restore =
                 new RestorePlan(
                                 to,
                                 key,

@@ -48,6 +48,9 @@ public final class AccessKeys {
      * @throws IllegalStateException if the event is inconsistent with the earlier ones
      */
     public void apply(IdentityEvent event) {
+        if (event instanceof UserCreated user) {
+            entities.markChanged(Entity.user(user.name()), user.atMs());
+        }
         switch (event) {
             case IdentityEvent.ForEntity about -> entities.apply(about);
             case UserCreated created -> displayNames.put(created.ownerId(), created.displayName());
@@ -112,6 +115,22 @@ public final class AccessKeys {
     /** Returns the current policies of a federated session. */
     public IdentityPolicies federated(List<String> policyNames) {
         return entities.ofFederated(policyNames);
+    }
+
+    /**
+     * Returns the time since which a principal has had its identity policies, in Unix ms. Whoever
+     * holds the session of a role may not have had them before that session.
+     */
+    public long policiesSinceMs(Credential principal) {
+        Session session = principal.session();
+        if (session == null || !session.hasRole()) {
+            return entities.changedMs(Entity.user(principal.userName()));
+        }
+        return Math.max(
+                session.issuedMs(),
+                session.federated()
+                        ? entities.anyPolicyChangedMs()
+                        : entities.changedMs(Entity.role(session.role())));
     }
 
     /** Returns the path and tags of a user or role. */

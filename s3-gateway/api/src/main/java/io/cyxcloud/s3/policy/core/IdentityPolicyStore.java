@@ -3,6 +3,7 @@ package io.cyxcloud.s3.policy.core;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.cyxcloud.events.identity.Entity;
+import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.EntityLabels;
 import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityEvent;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * The policies of users, groups and roles, folded from identity events. The decider limits their
@@ -33,6 +35,7 @@ public final class IdentityPolicyStore {
                     "{\"Statement\":{\"Effect\":\"Deny\",\"Action\":\"*\",\"Resource\":\"*\"}}");
 
     private final Map<Entity, EntityRow> rows = new ConcurrentHashMap<>();
+    private final Map<Entity, Long> changedMs = new ConcurrentHashMap<>();
     private final LoadingCache<String, List<Statement>> parsed =
             Caffeine.newBuilder()
                     .maximumWeight(CACHE_CHARS_MAX)
@@ -48,9 +51,41 @@ public final class IdentityPolicyStore {
 
     public void apply(IdentityEvent.ForEntity event) {
         switch (event) {
-            case EntityChanged changed -> rows.put(changed.row().entity(), changed.row());
-            case EntityDeleted deleted -> rows.remove(deleted.entity());
+            case EntityChanged changed -> {
+                markChanged(changed.row().entity(), changed.atMs());
+                rows.put(changed.row().entity(), changed.row());
+            }
+            case EntityDeleted deleted -> {
+                markChanged(deleted.entity(), deleted.atMs());
+                rows.remove(deleted.entity());
+            }
         }
+    }
+
+    /** Records a change in Unix ms. Call it first, so that no reader sees only its effect. */
+    public void markChanged(Entity entity, long atMs) {
+        changedMs.merge(entity, atMs, Math::max);
+    }
+
+    /** Returns when an entity, its groups or any of their policies last changed, in Unix ms. */
+    public long changedMs(Entity entity) {
+        EntityRow row = rows.get(entity);
+        Stream<Entity> parts =
+                row == null
+                        ? Stream.empty()
+                        : Stream.concat(
+                                row.groups().stream().map(Entity::group),
+                                row.attached().stream().map(Entity::policy));
+        return parts.mapToLong(this::changedMs)
+                .reduce(changedMs.getOrDefault(entity, 0L), Math::max);
+    }
+
+    /** Returns when any managed policy last changed, in Unix ms. */
+    public long anyPolicyChangedMs() {
+        return changedMs.entrySet().stream()
+                .filter(one -> one.getKey().kind() == EntityKind.POLICY)
+                .mapToLong(Map.Entry::getValue)
+                .reduce(0, Math::max);
     }
 
     /** Returns the path and tags of an entity. */

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.EncryptedSecret;
+import io.cyxcloud.events.identity.Entity;
+import io.cyxcloud.events.identity.EntityRow;
+import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyStatusChanged;
@@ -14,6 +17,7 @@ import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.WrappedKey;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,6 +63,27 @@ class AccessKeysTest {
         keys.apply(new SecretRewrapped(COMMAND, "alice", "KEY1", same));
         keys.apply(new SecretRewrapped(COMMAND, "alice", "KEY1", other));
         assertThat(keys.all()).extracting(key -> key.secret().key()).containsExactly(same);
+    }
+
+    @Test
+    void policiesDateFromTheLastChangeOfTheUserItsGroupsOrTheirPolicies() {
+        Credential alice = Credential.user("KEY1", "secret", "owner-1", "alice", "Alice A.");
+        assertThat(keys.policiesSinceMs(alice)).isEqualTo(1);
+        EntityRow policy = EntityRow.of(Entity.policy("p"), "1", "", "{}", 0);
+        EntityRow group = EntityRow.of(Entity.group("g"), "2", "", "", 0).withAttached(List.of("p"));
+        EntityRow user = EntityRow.of(Entity.user("alice"), "3", "", "", 0).withGroups(List.of("g"));
+        long atMs = 10;
+        for (EntityRow row : List.of(user, group, policy)) {
+            keys.apply(new IdentityEvent.EntityChanged(COMMAND, row, ++atMs));
+            assertThat(keys.policiesSinceMs(alice)).isEqualTo(atMs);
+        }
+        keys.apply(new UserCreated(COMMAND, "bob", "Bob", "owner-2", 20));
+        assertThat(keys.policiesSinceMs(alice)).isEqualTo(atMs);
+        // Losing the last policy may lift a Deny.
+        keys.apply(new IdentityEvent.EntityDeleted(COMMAND, user.entity(), 30));
+        assertThat(keys.policiesSinceMs(alice)).isEqualTo(30);
+        Credential assumed = alice.temporary("T", "secret", new Session("role", "s", "", 40));
+        assertThat(keys.policiesSinceMs(assumed)).isEqualTo(40);
     }
 
     @Test

@@ -1,0 +1,289 @@
+package io.cyxcloud.admin.history;
+
+import io.cyxcloud.admin.api.AdminCluster;
+import io.cyxcloud.admin.api.AdminException;
+import io.cyxcloud.admin.api.Caller;
+import io.cyxcloud.admin.bucket.S3Permissions;
+import io.cyxcloud.admin.job.JobApi;
+import io.cyxcloud.admin.job.JobRoutes;
+import io.cyxcloud.events.bucket.BucketCommand;
+import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.jobs.migration.Migration;
+import io.cyxcloud.jobs.snapshot.RestorePlan;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.RetainedHistory;
+import io.cyxcloud.placement.api.query.BucketReply;
+import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.ObjectPage;
+import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.DeletedBucket;
+import io.cyxcloud.placement.restore.Point;
+import io.cyxcloud.placement.restore.Undeletion;
+import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.s3.policy.core.Action;
+import io.cyxcloud.s3.policy.core.PolicyRequest;
+import io.cyxcloud.s3.protocol.core.ObjectNames;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Implements the endpoints that list and undo deletions, for one request. */
+record UndeleteRoutes(AdminCluster cluster, Caller caller) {
+    private static final int PAGE_MAX = 200;
+
+    private static final Comparator<DeletedBucket> LATEST_FIRST =
+            Comparator.comparingLong(DeletedBucket::deletedMs).reversed();
+
+    UndeleteApi.Keys keys(UndeleteApi.KeysRequest request)
+            throws IOException, InterruptedException {
+        Metadata metadata = cluster.metadata();
+        String prefix = Objects.requireNonNullElse(request.prefix(), "");
+        S3Permissions permissions = S3Permissions.of(cluster, caller, request.bucket());
+        long sinceMs =
+                Math.max(
+                        UndeleteAccess.of(cluster, caller, permissions).sinceMs(prefix),
+                        metadata.history().fromMs());
+        Migration.requireDetached(metadata, request.bucket());
+        var query =
+                new ListQuery(
+                        permissions.bucket().bucket(),
+                        prefix,
+                        Objects.requireNonNullElse(request.delimiter(), ""),
+                        Objects.requireNonNullElse(request.after(), ""),
+                        PAGE_MAX);
+        ObjectPage page = metadata.listDeleted(query, sinceMs, false);
+        return new UndeleteApi.Keys(
+                page.entries().stream()
+                        .map(one -> new UndeleteApi.Key(one.key(), one.sizeBytes(), one.sinceMs()))
+                        .toList(),
+                page.commonPrefixes(),
+                sinceMs,
+                page.truncated() ? page.nextStartAfter() : null);
+    }
+
+    /** A page ends with all buckets of a name, and its cursor is no name of a hidden bucket. */
+    UndeleteApi.Buckets buckets(UndeleteApi.BucketsRequest request)
+            throws IOException, InterruptedException {
+        String after = Objects.requireNonNullElse(request.after(), "");
+        Iterator<DeletedBucket> all =
+                cluster.metadata()
+                        .deletedBuckets(Objects.requireNonNullElse(request.prefix(), ""))
+                        .filter(one -> one.row().name().compareTo(after) > 0)
+                        .iterator();
+        List<DeletedBucket> page = new ArrayList<>();
+        String next = null;
+        while (next == null && all.hasNext()) {
+            DeletedBucket one = all.next();
+            if (page.size() >= PAGE_MAX && !page.getLast().row().name().equals(one.row().name())) {
+                next = page.getLast().row().name();
+            } else if (UndeleteAccess.of(cluster, caller, one).mayUndelete(one)) {
+                page.add(one);
+            }
+        }
+        page.sort(
+                Comparator.comparing((DeletedBucket one) -> one.row().name())
+                        .thenComparing(LATEST_FIRST));
+        return new UndeleteApi.Buckets(
+                page.stream()
+                        .map(one ->
+                                new UndeleteApi.Bucket(
+                                        one.row().name(),
+                                        one.row().bucket().toString(),
+                                        one.row().createdMs(),
+                                        one.deletedMs()))
+                        .toList(),
+                next);
+    }
+
+    UndeleteApi.Started undelete(UndeleteApi.Request request)
+            throws IOException, InterruptedException {
+        if (request.key() != null && request.prefix() != null) {
+            throw AdminException.invalid("give a key or a prefix, not both");
+        }
+        String prefix = request.key() != null ? request.key() : request.prefix();
+        ObjectNames.checkKey(Objects.requireNonNullElse(prefix, ""));
+        if (request.sinceMs() != null && request.sinceMs() > System.currentTimeMillis()) {
+            throw AdminException.invalid(
+                    Instant.ofEpochMilli(request.sinceMs()) + " is in the future");
+        }
+        BucketRow live = cluster.metadata().bucket(request.bucket()).orElse(null);
+        String id = request.bucketId();
+        if (live == null || (id != null && !id.equals(live.bucket().toString()))) {
+            DeletedBucket deleted = findDeleted(request);
+            if (live != null) {
+                throw nameTaken(request.bucket());
+            }
+            if (prefix != null) {
+                throw AdminException.conflict(
+                        "the bucket %s is deleted: undelete it first".formatted(request.bucket()));
+            }
+            return undeleteBucket(request, deleted);
+        }
+        List<String> warnings = prefix == null && id == null ? checkEarlier(live) : List.of();
+        var access = UndeleteAccess.of(cluster, caller, S3Permissions.of(cluster, caller, live));
+        RestorePlan plan = plan(request, prefix, access);
+        Migration.requireDetached(cluster.metadata(), live.name());
+        return started(
+                request.dryRun()
+                        ? preview(access, access::refreshed, plan)
+                        : start(live, plan),
+                plan,
+                false,
+                warnings);
+    }
+
+    /**
+     * Throws if the caller must mean a deleted bucket that this one has replaced, and returns a
+     * warning if it may.
+     */
+    private List<String> checkEarlier(BucketRow live) throws IOException, InterruptedException {
+        List<DeletedBucket> earlier = undeletable(live.name());
+        if (earlier.isEmpty()) {
+            return List.of();
+        }
+        if (!earlier.getFirst().row().owner().equals(live.owner())
+                || cluster.metadata().deletionTimesMs(live.bucket()).isEmpty()) {
+            throw nameTaken(live.name());
+        }
+        return List.of("another bucket that had this name stays deleted");
+    }
+
+    private static AdminException nameTaken(String name) {
+        return AdminException.conflict(
+                ("another bucket now has the name %s, and must be deleted first. To keep its objects,"
+                                + " fork it before that. Then undelete the earlier one by its id")
+                        .formatted(name));
+    }
+
+    /** Returns the deleted buckets of a name that the caller may undelete, the latest first. */
+    private List<DeletedBucket> undeletable(String name) throws IOException, InterruptedException {
+        List<DeletedBucket> found = new ArrayList<>();
+        for (DeletedBucket one : cluster.metadata().deletedBucketsNamed(name)) {
+            if (UndeleteAccess.of(cluster, caller, one).mayUndelete(one)) {
+                found.add(one);
+            }
+        }
+        found.sort(LATEST_FIRST);
+        return found;
+    }
+
+    private DeletedBucket findDeleted(UndeleteApi.Request request)
+            throws IOException, InterruptedException {
+        String id = request.bucketId();
+        return undeletable(request.bucket()).stream()
+                .filter(one -> id == null || id.equals(one.row().bucket().toString()))
+                .findFirst()
+                .orElseThrow(() ->
+                        AdminException.notFound(
+                                "the history has no deleted bucket %s%s that you may undelete"
+                                        .formatted(
+                                                request.bucket(),
+                                                id == null ? "" : " with the id " + id)));
+    }
+
+    /** If the job is not started, repeating the request does that: it finds the same deletions. */
+    private UndeleteApi.Started undeleteBucket(UndeleteApi.Request request, DeletedBucket deleted)
+            throws IOException, InterruptedException {
+        BucketRow row = deleted.row();
+        var access = UndeleteAccess.of(cluster, caller, deleted);
+        RestorePlan plan = plan(request, null, access);
+        List<String> warnings = new ArrayList<>();
+        for (JobKind kind : deleted.endedJobs()) {
+            warnings.add(
+                    "the job %s ended with the bucket: set it up again"
+                            .formatted(kind.id(row.name())));
+        }
+        if (row.rules().replicated()) {
+            warnings.add("the replication rules do not come back: add the target again");
+        }
+        if (request.dryRun()) {
+            return started(preview(access, () -> access, plan), plan, true, warnings);
+        }
+        JobRoutes.admitRestore(cluster.metadata(), caller, row);
+        BucketReply reply =
+                cluster.metadata()
+                        .execute(
+                                new BucketCommand.UndeleteBucket(
+                                        new CommandId(UUID.randomUUID()),
+                                        row.name(),
+                                        row.bucket(),
+                                        deleted.deletion(),
+                                        bucketLimit(row),
+                                        System.currentTimeMillis()));
+        return switch (reply) {
+            case BucketReply.BucketDone done ->
+                    started(start(done.row(), plan), plan, true, warnings);
+            case BucketReply.BucketRejected rejected ->
+                    throw AdminException.conflict(
+                            "cannot undelete the bucket: %s: %s"
+                                    .formatted(rejected.reason(), rejected.detail()));
+        };
+    }
+
+    /** Returns the limit that CreateBucket would apply to the bucket's owner; 0 for none. */
+    private long bucketLimit(BucketRow bucket) throws IOException, InterruptedException {
+        long own = RestoreJob.ownerQuota(cluster, bucket).bucketCountMax();
+        return own > 0 || bucket.owner().equals(RootCredentials.OWNER_ID)
+                ? own
+                : cluster.config().gateway().bucketsPerUserMax();
+    }
+
+    /** Takes a null prefix for the whole bucket. */
+    private RestorePlan plan(
+            UndeleteApi.Request request, @Nullable String prefix, UndeleteAccess access)
+            throws IOException, InterruptedException {
+        Metadata metadata = cluster.metadata();
+        BucketRow bucket = access.permissions().bucket();
+        String listed = Objects.requireNonNullElse(prefix, "");
+        long allowedMs = access.sinceMs(listed);
+        boolean versions = prefix == null && bucket.rules().isVersioned();
+        if (versions
+                && !access.isExempt()
+                && !access.permissions().allows(Action.LIST_BUCKET_VERSIONS, null)) {
+            throw caller.denial("s3:ListBucketVersions", PolicyRequest.arn(bucket.name()));
+        }
+        long wantedMs =
+                request.sinceMs() != null
+                        ? request.sinceMs()
+                        : prefix == null
+                                ? Undeletion.lastRunMs(metadata.deletionTimesMs(bucket.bucket()))
+                                : 0;
+        RetainedHistory history = metadata.history();
+        return new RestorePlan(
+                Point.NOW,
+                listed,
+                request.key(),
+                caller.requestOrigin(bucket.name()),
+                history.endsMs(),
+                request.printSteps(),
+                new Undeletion.Scope(
+                        Math.max(wantedMs, Math.max(allowedMs, history.fromMs())), versions));
+    }
+
+    private JobApi.Job preview(
+            UndeleteAccess access, Supplier<UndeleteAccess> current, RestorePlan plan)
+            throws IOException, InterruptedException {
+        String subject = access.permissions().bucket().name() + "/" + plan.prefix();
+        return HistoryRoutes.preview(cluster, access, current, plan, "an undelete of " + subject);
+    }
+
+    private JobApi.Job start(BucketRow bucket, RestorePlan plan)
+            throws IOException, InterruptedException {
+        String description = "Undelete " + bucket.name() + "/" + plan.prefix();
+        return HistoryRoutes.start(cluster, caller, bucket, plan, description, 0);
+    }
+
+    private static UndeleteApi.Started started(
+            JobApi.Job job, RestorePlan plan, boolean undeletesBucket, List<String> warnings) {
+        return new UndeleteApi.Started(
+                job, Objects.requireNonNull(plan.deletions()).sinceMs(), undeletesBucket, warnings);
+    }
+}
