@@ -87,6 +87,9 @@ test('root creates, configures and deletes a bucket', () =>
     await remove(tab, Bucket);
     await tab.see(`Deleted ${Bucket}`);
     await assert.rejects(s3.headBucket({Bucket}), {name: 'NotFound'});
+    await tab.click('Undo');
+    await tab.see(`Undeleted ${Bucket}`);
+    assert.equal((await s3.getBucketVersioning({Bucket})).Status, 'Enabled');
   }));
 
 test('a user manages its own bucket, and only reads a shared one', async () => {

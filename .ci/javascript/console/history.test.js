@@ -98,22 +98,26 @@ for (const [name, userOf] of [
       await tab.page.mouse.up();
       await tab.find('notes.txt', 'added');
 
+      await s3.putObject({Bucket, Key: '2026/q4.pdf', Body: 'uploaded since'});
       await tab.open('history', {bucket: Bucket, prefix: '2026/'});
       await tab.click('Restore to before', 'deleted 3 objects');
       await tab.see('3 keys to change');
-      assert.deepEqual(await keysOf(Bucket), ['notes.txt', 'summary.txt']);
+      assert.deepEqual(await keysOf(Bucket), ['2026/q4.pdf', 'notes.txt', 'summary.txt']);
       await tab.submit('Restore now');
       await tab.see('Restored 3 keys');
-      assert.deepEqual(await keysOf(Bucket), [...keys.slice(0, 3), 'notes.txt', 'summary.txt']);
+      assert.deepEqual(await keysOf(Bucket), [...keys.slice(0, 3), '2026/q4.pdf', 'notes.txt', 'summary.txt']);
 
       await tab.open('history', {bucket: Bucket});
+      await tab.click('Restore to the From moment'); // The default is the bucket's creation.
+      await tab.see('keys to change');
+      await tab.click('Cancel');
       await tab.fill('From', before);
       await tab.click('Restore to the From moment');
       await tab.submit('Restore now');
       await tab.open('jobs');
       await eventually(async () => assert.deepEqual(await keysOf(Bucket), keys));
       for (const key of keys) await eventually(async () => assert.equal(await read(Bucket, key), key.repeat(300)));
-      await tab.see(`Restore ${Bucket}/2026/`);
+      await tab.see(`Undelete ${Bucket}/2026/`);
       if (user === root) await tab.checkAccessibility('jobs');
     });
   });
@@ -132,6 +136,43 @@ for (const [name, userOf] of [
     assert.equal((await s3.headObject({Bucket, Key: 'a b'})).StorageClass, 'STANDARD_IA');
   });
 }
+
+test('a user without history actions undoes its deletion and that of another user', async () => {
+  const Bucket = await createBucket('undo');
+  for (const Key of ['earlier', 'mine', 'theirs']) await s3.putObject({Bucket, Key, Body: Key});
+  await s3.deleteObject({Bucket, Key: 'earlier'});
+  const arn = 'arn:aws:s3:::' + Bucket;
+  const Action = ['s3:ListBucket', 's3:GetObject', 's3:PutObject', 's3:DeleteObject'];
+  await as(await createUser('undo', [{Effect: 'Allow', Action, Resource: [arn, arn + '/*']}]), async tab => {
+    await s3.deleteObject({Bucket, Key: 'theirs'});
+    await tab.open('objects', {bucket: Bucket});
+    await tab.fill('Select mine', true);
+    await tab.click('Delete selected');
+    await tab.submit('Delete');
+    await tab.click('Undo');
+    await tab.see('Undeleted 1 object.');
+    assert.deepEqual(await keysOf(Bucket), ['mine']);
+    await tab.open('objects', {bucket: Bucket});
+    await tab.click('Show deleted');
+    await tab.find('Undelete theirs');
+    await tab.notSee('earlier');
+    await tab.click('Undelete theirs');
+    await tab.see('Nothing is deleted here.');
+  });
+  assert.equal(await read(Bucket, 'theirs'), 'theirs');
+});
+
+test('root undeletes a bucket from the list of deleted ones', () =>
+  as(root, async tab => {
+    const Bucket = await createBucket('undo');
+    await s3.putObject({Bucket, Key: 'key', Body: 'kept'});
+    await s3.deleteObject({Bucket, Key: 'key'});
+    await s3.deleteBucket({Bucket});
+    await tab.open('buckets', {prefix: Bucket, deleted: 'true'});
+    await tab.click('Undelete ' + Bucket);
+    await tab.see(`Undeleted ${Bucket} with 1 object.`);
+    assert.equal(await read(Bucket, 'key'), 'kept');
+  }));
 
 test('root purges a key, which a user without the action cannot', async () => {
   const Bucket = await createBucket('people');

@@ -2,6 +2,7 @@
 import {el, every, explain, get, post, problem} from './page.js';
 
 const TOAST_MS = 6000;
+const UNDO_MS = 15_000;
 const LIVE_MS = 2000;
 let lastId = 0;
 
@@ -80,16 +81,21 @@ export const figure = (label, value, detail = '', kind = '') =>
   );
 
 /** Shows a notice. A failure stays until it is dismissed. */
-export function toast(textOrFailure) {
+export function toast(textOrFailure, undo) {
   const failed = textOrFailure instanceof Error;
+  const undoOnce = () => {
+    notice.remove();
+    return undo();
+  };
   const notice = el(
     'div',
     {class: failed ? 'toast bad' : 'toast'},
     failed ? explain(textOrFailure) : textOrFailure,
+    undo && button('Undo', undoOnce),
     failed && el('button', {type: 'button', onclick: () => notice.remove()}, 'Dismiss'),
   );
   document.getElementById('toasts').append(notice);
-  if (!failed) setTimeout(() => notice.remove(), TOAST_MS);
+  if (!failed) setTimeout(() => notice.remove(), undo ? UNDO_MS : TOAST_MS);
 }
 
 /** Returns a button that ignores clicks while its work runs, and reports a failure. Classes: `primary`, `danger`, `quiet`. */

@@ -1,4 +1,5 @@
 // The list of buckets, with their sizes.
+import {deletedBuckets, undelete} from '../history/undelete.js';
 import {bytes, el, get, go, href, number, refresh, time} from '../page.js';
 import {child, children, s3, s3Xml, text, xml} from '../s3.js';
 import {actions, button, confirm, dialog, empty, field, heading, input, table, toast} from '../ui.js';
@@ -6,8 +7,17 @@ import {actions, button, confirm, dialog, empty, field, heading, input, table, t
 /** The usage endpoint takes this many names. */
 const PAGE_SIZE = 100;
 
-export async function buckets(container, {prefix = '', after}, signal) {
-  const title = heading('Buckets', button('Create bucket', create, {class: 'primary'}));
+export async function buckets(container, {prefix = '', after, deleted}, signal) {
+  const title = heading(
+    'Buckets',
+    el(
+      'a',
+      {class: 'button', href: href('buckets', {prefix, deleted: deleted ? null : 'true'})},
+      deleted ? 'Hide deleted' : 'Show deleted',
+    ),
+    button('Create bucket', create, {class: 'primary'}),
+  );
+  const removed = deleted ? deletedBuckets(prefix, signal) : '';
   let listing;
   try {
     listing = await s3Xml('GET', {
@@ -18,6 +28,7 @@ export async function buckets(container, {prefix = '', after}, signal) {
     if (failure.code !== 'AccessDenied') throw failure;
     container.replaceChildren(
       title,
+      removed,
       el(
         'div',
         {class: 'card'},
@@ -42,7 +53,7 @@ export async function buckets(container, {prefix = '', after}, signal) {
       role: 'search',
       onsubmit: event => {
         event.preventDefault();
-        go('buckets', {prefix: filter.elements.prefix.value.trim()});
+        go('buckets', {prefix: filter.elements.prefix.value.trim(), deleted});
       },
     },
     input('prefix', {type: 'search', value: prefix, 'aria-label': 'Name starts with', placeholder: 'Name starts with'}),
@@ -51,6 +62,7 @@ export async function buckets(container, {prefix = '', after}, signal) {
   );
   container.replaceChildren(
     title,
+    removed,
     el(
       'div',
       {class: 'card'},
@@ -151,11 +163,12 @@ async function create() {
 }
 
 async function remove(bucket) {
+  const times = await get('history/window').catch(() => null);
   const done = await confirm({
     title: `Delete ${bucket}?`,
     action: 'Delete bucket',
     typed: bucket,
-    text: 'The bucket must be empty. Its settings and its history are lost, and anyone can then take its name.',
+    text: 'The bucket must be empty. It can be undeleted within the history window, unless someone takes its name.',
     submit: () =>
       s3('DELETE', {bucket}).catch(failure => {
         throw failure.code === 'BucketNotEmpty'
@@ -164,7 +177,8 @@ async function remove(bucket) {
       }),
   });
   if (done) {
-    toast(`Deleted ${bucket}.`);
+    // Undo reverses only this deletion, and not the earlier ones that emptied the bucket.
+    toast(`Deleted ${bucket}.`, times && (() => undelete({bucket, sinceMs: times.nowMs})));
     refresh();
   }
 }

@@ -75,6 +75,12 @@ function bars(bursts, startMs, endMs) {
 const describe = burst =>
   `${burst.deletion ? 'deleted' : 'wrote'} ${burst.count === 1 ? burst.firstKey : plural(burst.count, 'object')}`;
 
+/** Undoing a deletion must not remove what was written since, and one key's row concerns only that key. */
+function undo(view, prefix, burst) {
+  const scope = burst.count === 1 ? {key: burst.firstKey} : {prefix};
+  return burst.deletion ? view.undelete(scope, burst.firstMs) : view.restore(scope, burst.firstMs - 1);
+}
+
 const columns = (view, prefix) => [
   {title: 'Time', cell: burst => time(burst.firstMs)},
   {title: 'By', cell: burst => burst.principal.replace(/^arn:([^:]*:){4}(user\/)?/, '') || 'another user'},
@@ -91,7 +97,7 @@ const columns = (view, prefix) => [
     cell: burst =>
       actions(
         button('Compare', () => view.compare(burst.firstMs - 1, burst.lastMs)),
-        button('Restore to before', () => view.restore({prefix}, burst.firstMs - 1)),
+        button('Restore to before', () => undo(view, prefix, burst)),
       ),
   },
 ];

@@ -1,29 +1,13 @@
 // The history of a prefix or of one key: changes between two moments, and restores.
 import {bytes, can, card, el, get, go, href, plural, post, refresh, time} from '../page.js';
 import {children, child, s3Url, s3Xml, text} from '../s3.js';
-import {
-  actions,
-  button,
-  confirm,
-  dialog,
-  empty,
-  field,
-  follow,
-  form,
-  heading,
-  input,
-  lazy,
-  styleSheet,
-  table,
-  toast,
-} from '../ui.js';
+import {actions, button, confirm, dialog, field, follow, form, heading, input, lazy, styleSheet, toast} from '../ui.js';
 import {activity} from './activity.js';
 import {purge} from './purges.js';
+import {paged, steps} from './tables.js';
 
 const BADGES = {added: 'healthy', changed: 'degraded', deleted: 'unavailable'};
 const BUCKET_LINKS_MAX = 30;
-const ROWS_PER_LOAD = 200;
-const PAGES_PER_LOAD = 20;
 /** The window's start moves on while the page is open. */
 const MARGIN_MS = 60_000;
 
@@ -70,15 +54,11 @@ export async function history(container, {bucket, prefix = '', key}, signal) {
     );
   }
 
-  const {fromMs, nowMs} = await get('history/window', {}, signal);
-  const createdMs =
-    Date.parse(
-      text(
-        buckets.find(one => text(one, 'Name') === bucket),
-        'CreationDate',
-      ),
-    ) || 0;
-  const firstMs = Math.max(createdMs, fromMs + Math.min(MARGIN_MS, Math.floor((nowMs - fromMs) / 10)));
+  const [{fromMs}, {fromMs: ownMs, nowMs}] = await Promise.all([
+    get('history/window', {}, signal),
+    get('history/window', {bucket, prefix: key ?? prefix}, signal),
+  ]);
+  const firstMs = Math.max(ownMs, fromMs + Math.min(MARGIN_MS, Math.floor((nowMs - fromMs) / 10)));
   const range = {fromMs: firstMs, toMs: nowMs};
   const progress = el('div');
   const view = {
@@ -89,6 +69,10 @@ export async function history(container, {bucket, prefix = '', key}, signal) {
     signal,
     compare,
     restore: (scope, toMs) => restore({bucket, ...scope, to: String(toMs)}, time(toMs), progress, signal),
+    undelete: (scope, sinceMs) =>
+      restore({bucket, ...scope, sinceMs}, time(sinceMs), progress, signal, body =>
+        post('history/undelete', body).then(started => started.job),
+      ),
   };
   const changes = lazy(() => (key ? revisions(view, key) : diff(view, prefix)));
   const recent = key ? null : activity(view, prefix);
@@ -168,33 +152,6 @@ const download = (bucket, key, asOf, state) =>
       )
     : 'none';
 
-/** Returns a table that grows on request. `load` takes a cursor, and returns rows and the next cursor. */
-async function paged(columns, load) {
-  const element = el('div');
-  const rows = [];
-  let cursor;
-  async function more() {
-    const wanted = rows.length + ROWS_PER_LOAD;
-    for (let pages = 0; pages < PAGES_PER_LOAD && rows.length < wanted && cursor !== null; pages++) {
-      const [found, next] = await load(cursor);
-      rows.push(...found);
-      cursor = next ?? null;
-    }
-    element.replaceChildren(
-      rows.length
-        ? table('List of changes', columns, rows)
-        : empty(
-            cursor === null
-              ? 'Nothing changed between these moments. Choose others.'
-              : 'No changes in the keys compared so far.',
-          ),
-      cursor === null ? '' : button('Load more', more),
-    );
-  }
-  await more();
-  return element;
-}
-
 /** Returns a table of the keys that differ between two points, each of which is a time or a snapshot. */
 export const differences = (request, signal, columns = []) =>
   paged(
@@ -246,32 +203,9 @@ function revisions(view, key) {
   );
 }
 
-export function steps(label, count, first) {
-  return count
-    ? el(
-        'div',
-        {},
-        el(
-          'p',
-          {},
-          `${plural(count, 'key')} ${label}${count > first.length ? `; the first ${first.length} are shown` : ''}.`,
-        ),
-        table(
-          'Keys ' + label,
-          [
-            {title: 'Key', cell: one => one.key},
-            {title: 'Action', cell: one => one.action + (one.detail && ': ' + one.detail)},
-          ],
-          first,
-        ),
-      )
-    : '';
-}
-
 /** Previews a restore, and runs it. Only bringing back one deleted key needs no confirmation. */
-export async function restore(request, pointName, progress, signal) {
-  const run = async dryRun =>
-    (await follow(await post('history/restore', {...request, dryRun}), progress, signal)).result;
+export async function restore(request, pointName, progress, signal, start = body => post('history/restore', body)) {
+  const run = async dryRun => (await follow(await start({...request, dryRun}), progress, signal)).result;
   const plan = await run(true);
   const preview = el(
     'div',
@@ -283,7 +217,7 @@ export async function restore(request, pointName, progress, signal) {
     return dialog({
       title: 'Nothing to restore',
       wide: true,
-      content: plan.skipped ? preview : el('p', {}, 'Nothing has changed since that moment.'),
+      content: plan.skipped ? preview : el('p', {}, 'There is nothing to undo since that moment.'),
     });
   const harmless = request.key && plan.firstChanged[0].action === 'restore';
   if (!harmless && !(await confirm({title: 'Restore to ' + pointName, text: preview, action: 'Restore now'}))) return;

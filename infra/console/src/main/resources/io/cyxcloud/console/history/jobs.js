@@ -3,7 +3,7 @@ import {MIB, MIGRATION, migrate, rateField} from '../buckets/migrations.js';
 import {addTarget, REPLICATION} from '../buckets/replication.js';
 import {bytes, can, el, get, href, number, post, refresh, time} from '../page.js';
 import {actions, button, confirm, dialog, empty, field, heading, input, live, table} from '../ui.js';
-import {steps} from './history.js';
+import {steps} from './tables.js';
 
 const RESTORE = {
   controls: ({result}, bucket, control) =>

@@ -1,5 +1,6 @@
 // The page that lists one directory of a bucket, and accepts uploads to it.
-import {bytes, el, go, href, number, problem, queryString, time} from '../page.js';
+import {deletedKeys} from '../history/undelete.js';
+import {bytes, el, go, href, number, problem, queryString, refresh, time} from '../page.js';
 import {s3} from '../s3.js';
 import {actions, button, dialog, empty, field, form, heading, input, styleSheet, table, toast} from '../ui.js';
 import {droppedFiles, pickedFiles} from './files.js';
@@ -13,10 +14,10 @@ const PAGE_KEYS = 100;
 const RELOAD_MS = 2000;
 
 /** `prefix` is the directory and, after its last slash, the filter. */
-export async function objects(container, {bucket, prefix = ''}, signal) {
+export async function objects(container, {bucket, prefix = '', deleted}, signal) {
   if (!bucket) return go('buckets');
   const directory = directoryOf(prefix);
-  const list = keyList(bucket, prefix, signal);
+  const list = keyList(bucket, prefix, signal, deleted && refresh);
   await Promise.all([styleSheet('objects/objects.css'), list.reload()]);
   const filter = input('filter', {
     type: 'search',
@@ -25,16 +26,22 @@ export async function objects(container, {bucket, prefix = ''}, signal) {
     'aria-label': 'Filter by prefix',
   });
   const search = form(filter, el('button', {}, 'Filter'), values =>
-    go('objects', {bucket, prefix: directory + values.filter}),
+    go('objects', {bucket, prefix: directory + values.filter, deleted}),
   );
   search.classList.add('key-filter');
   container.replaceChildren(
     crumbs(bucket, directory),
     heading(
       directory ? visible(directory.slice(directoryOf(directory.slice(0, -1)).length)) : bucket,
+      el(
+        'a',
+        {class: 'button', href: href('objects', {bucket, prefix, deleted: deleted ? null : 'true'})},
+        deleted ? 'Hide deleted' : 'Show deleted',
+      ),
       el('a', {class: 'button', href: href('history', {bucket, prefix: directory})}, 'History'),
       el('a', {class: 'button', href: href('bucket', {bucket})}, 'Settings'),
     ),
+    deleted ? deletedKeys(bucket, directory, prefix, signal) : '',
     el(
       'section',
       {class: 'card keys', 'aria-label': 'Objects'},
@@ -135,7 +142,7 @@ async function createDirectory(bucket, directory) {
 }
 
 /** Returns the paged table. It holds one page of keys, and the tokens of the pages before it. */
-function keyList(bucket, prefix, signal) {
+function keyList(bucket, prefix, signal, afterDeletion) {
   const directory = directoryOf(prefix);
   const tokens = [null];
   const selected = new Set();
@@ -168,7 +175,7 @@ function keyList(bucket, prefix, signal) {
     async () => {
       const chosen = isDirectory =>
         rows.filter(row => selected.has(row.key) && row.isDirectory === isDirectory).map(row => row.key);
-      if (await remove(bucket, chosen(false), chosen(true))) await reload();
+      if (await remove(bucket, chosen(false), chosen(true))) await (afterDeletion || reload)();
     },
     {class: 'danger'},
   );

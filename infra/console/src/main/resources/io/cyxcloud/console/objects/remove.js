@@ -1,5 +1,6 @@
 // The dialogs of a deletion: confirmation, progress, and the keys that failed.
-import {el, explain, number, plural} from '../page.js';
+import {undelete} from '../history/undelete.js';
+import {el, explain, get, number, plural} from '../page.js';
 import {confirm, dialog, table, toast} from '../ui.js';
 import {deleteAll} from './deletion.js';
 import {visible} from './names.js';
@@ -33,9 +34,24 @@ function ask(keys, prefixes) {
   });
 }
 
+/** Returns the longest prefix that some names share. */
+function commonPrefix(names) {
+  const shared = [...names[0]];
+  while (!names.every(name => name.startsWith(shared.join('')))) shared.pop();
+  return shared.join('');
+}
+
+/** Returns the function that undoes a deletion that is about to start, or null if the user may not see the history. */
+async function prepareUndo(bucket, keys, prefixes) {
+  const times = await get('history/window').catch(() => null);
+  const scope = keys.length === 1 && !prefixes.length ? {key: keys[0]} : {prefix: commonPrefix([...keys, ...prefixes])};
+  return times && (() => undelete({bucket, ...scope, sinceMs: times.nowMs}));
+}
+
 /** Asks, then deletes keys and prefixes. Returns the number of deleted objects. Closing the dialog stops the deletion. */
 export async function remove(bucket, keys, prefixes = []) {
   if (!(await ask(keys, prefixes))) return 0;
+  const undo = await prepareUndo(bucket, keys, prefixes);
   const stop = new AbortController();
   const status = el('p', {role: 'status'}, 'Deleting…');
   const progress = el(
@@ -63,7 +79,7 @@ export async function remove(bucket, keys, prefixes = []) {
   );
   window.removeEventListener('beforeunload', warn);
   if (stop.signal.aborted) {
-    toast(failure || failed ? new Error(`The deletion was stopped. ${counts()}`) : counts());
+    toast(failure || failed ? new Error(`The deletion was stopped. ${counts()}`) : counts(), deleted ? undo : null);
   } else if (failure || failed) {
     status.textContent = counts() + (failure ? ` The deletion stopped early. ${explain(failure)}` : '');
     progress.replaceChildren(
@@ -84,7 +100,7 @@ export async function remove(bucket, keys, prefixes = []) {
     );
   } else {
     status.closest('dialog').close();
-    toast(counts());
+    toast(counts(), deleted ? undo : null);
   }
   return deleted;
 }

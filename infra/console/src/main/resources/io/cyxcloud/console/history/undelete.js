@@ -1,0 +1,76 @@
+// Lists deleted keys and buckets, and brings them back. Nothing here removes or overwrites anything.
+import {visible} from '../objects/names.js';
+import {bytes, card, el, get, href, plural, post, refresh, time} from '../page.js';
+import {button, dialog, follow, lazy, toast} from '../ui.js';
+import {paged, steps} from './tables.js';
+
+/** Undeletes a key, a prefix or a bucket. It goes on if the user leaves the page. */
+export async function undelete(request) {
+  const started = await post('history/undelete', request);
+  const progress = el('div', {class: 'toast'});
+  document.getElementById('toasts').append(progress);
+  const {result} = await follow(started.job, progress).finally(() => progress.remove());
+  if (result.skipped || started.warnings.length)
+    await dialog({
+      title: 'Not everything came back',
+      wide: true,
+      content: [
+        started.warnings.map(warning => el('p', {}, warning)),
+        steps('skipped', result.skipped, result.firstSkipped),
+      ],
+    });
+  const objects = plural(result.changed, 'object');
+  toast(started.undeletesBucket ? `Undeleted ${request.bucket} with ${objects}.` : `Undeleted ${objects}.`);
+  refresh();
+}
+
+const action = (name, request) => button('Undelete', () => undelete(request), {'aria-label': 'Undelete ' + name});
+
+/** Returns a card with the deleted keys of a directory. `prefix` may add a filter to it. */
+export function deletedKeys(bucket, directory, prefix, signal) {
+  const nameOf = row => visible(row.key.slice(directory.length)) || 'This directory';
+  const columns = [
+    {
+      title: 'Name',
+      cell: row =>
+        row.isDirectory
+          ? el(
+              'a',
+              {class: 'object-key directory', href: href('objects', {bucket, prefix: row.key, deleted: 'true'})},
+              nameOf(row),
+            )
+          : el('span', {class: 'object-key'}, nameOf(row)),
+    },
+    {title: 'Size', right: true, cell: row => !row.isDirectory && bytes(row.sizeBytes)},
+    {title: 'Deleted', cell: row => !row.isDirectory && time(row.deletedMs)},
+    {
+      title: 'Actions',
+      unseen: true,
+      right: true,
+      cell: row => action(nameOf(row), {bucket, [row.isDirectory ? 'prefix' : 'key']: row.key}),
+    },
+  ];
+  const since = el('p', {class: 'quiet-text'});
+  const load = async after => {
+    const page = await get('history/deleted', {bucket, prefix, delimiter: '/', after}, signal);
+    since.textContent = `Deletions since ${time(page.sinceMs)}.`;
+    return [[...page.prefixes.map(key => ({key, isDirectory: true})), ...page.keys], page.next];
+  };
+  const list = lazy(() => paged(columns, load, {label: 'Deleted keys', none: 'Nothing is deleted here.'}));
+  return card('Deleted', since, list);
+}
+
+/** Returns a card with the deleted buckets that the user may undelete. */
+export function deletedBuckets(prefix, signal) {
+  const columns = [
+    {title: 'Name', cell: row => row.name},
+    {title: 'Created', cell: row => time(row.createdMs)},
+    {title: 'Deleted', cell: row => time(row.deletedMs)},
+    {title: 'Actions', unseen: true, right: true, cell: row => action(row.name, {bucket: row.name, bucketId: row.id})},
+  ];
+  const load = after => get('history/deleted-buckets', {prefix, after}, signal).then(page => [page.buckets, page.next]);
+  return card(
+    'Deleted',
+    lazy(() => paged(columns, load, {label: 'Deleted buckets', none: 'There is no bucket that you can undelete.'})),
+  );
+}
