@@ -485,7 +485,7 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public List<Long> deletionTimesMs(BucketId bucket) {
-        return queryAllPartitions(
+        return merged.queryAllPartitions(
                         partition -> new FindDeletionTimes(partition, bucket),
                         DeletionTimesResponse.class,
                         Deadline.in(deadline))
