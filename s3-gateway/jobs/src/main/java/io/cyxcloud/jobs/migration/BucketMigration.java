@@ -11,7 +11,6 @@ import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.placement.api.query.ListedObject;
 import io.cyxcloud.placement.api.query.ObjectPage;
-import io.cyxcloud.s3.protocol.core.Headers;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ProtocolException;
@@ -78,9 +77,7 @@ public final class BucketMigration {
 
     /** Copies the settings that clients need from their first request, and throws if it cannot. */
     public void prepareReadThrough() throws IOException {
-        Headers response = source.head("");
-        if (response != null
-                && Objects.toString(response.first("server")).startsWith("SeaweedFS")) {
+        if (SourceKind.of(source) == SourceKind.SEAWEEDFS) {
             throw new ProtocolException(
                     "SeaweedFS lists keys out of order, so its listings cannot be merged");
         }
@@ -146,9 +143,7 @@ public final class BucketMigration {
         ledger.note(
                 "",
                 "version ids, object ACLs, expired retention and incomplete uploads are not copied");
-        Headers response = source.head("");
-        String server = response == null ? "" : Objects.toString(response.first("server"), "");
-        if (!server.equals("AmazonS3")) {
+        if (SourceKind.of(source) != SourceKind.AMAZON) {
             ledger.note(
                     "",
                     "a store that keeps keys as directories, such as MinIO, does not list a/b if the key a exists. Such keys can be neither found nor verified: copy them by name");

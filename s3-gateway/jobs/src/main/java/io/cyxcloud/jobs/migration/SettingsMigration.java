@@ -17,7 +17,6 @@ import io.cyxcloud.s3.encryption.core.BucketProtection;
 import io.cyxcloud.s3.encryption.core.RequestedEncryption.SseKms;
 import io.cyxcloud.s3.lifecycle.core.LifecycleParser;
 import io.cyxcloud.s3.policy.core.BucketPolicy;
-import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
 import java.io.IOException;
@@ -225,7 +224,12 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
     private void migrateDocument(String setting) throws IOException {
         byte[] document = source.subresource(source.request("GET", ""), setting);
         if (setting.equals("policy") && document != null) {
-            document = translatedPolicy(document);
+            SourceKind kind = SourceKind.of(source);
+            if (kind == SourceKind.UNKNOWN) {
+                requireOwnPolicy();
+                return;
+            }
+            document = kind == SourceKind.MINIO ? translatedPolicy(document) : document;
         }
         if (document != null && setting.equals("lifecycle")) {
             document = portableLifecycle(document);
@@ -273,12 +277,17 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
         }
     }
 
-    /** Returns a policy that means here what the source's means there; null if that is nothing. */
-    private byte @Nullable [] translatedPolicy(byte[] document) throws IOException {
-        Headers response = source.head("");
-        if (response == null || !Objects.toString(response.first("server")).startsWith("MinIO")) {
-            return document;
+    /** The same document can grant more here than in a store that we do not know. */
+    private void requireOwnPolicy() throws IOException {
+        if (target.subresource(target.request("GET", ""), "policy") == null) {
+            throw new ProtocolException(
+                    "the source's software is unknown, and stores read policies differently. Review the policy and set it on this bucket yourself");
         }
+        ledger.note("", "the policy is not compared, because the source's software is unknown");
+    }
+
+    /** Returns a policy that means here what MinIO's means there; null if that is nothing. */
+    private byte @Nullable [] translatedPolicy(byte[] document) throws IOException {
         MinioPolicy policy;
         try {
             policy =

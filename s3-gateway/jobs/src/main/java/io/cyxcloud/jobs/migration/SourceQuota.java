@@ -6,9 +6,7 @@ import io.cyxcloud.events.json.Json;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.jobs.s3client.http.S3Request;
-import io.cyxcloud.s3.protocol.core.Headers;
 import java.io.IOException;
-import java.util.Objects;
 import java.util.function.Consumer;
 
 /** Reads a bucket's quota at its source. S3 has no quotas, so that takes MinIO's admin API. */
@@ -21,13 +19,11 @@ final class SourceQuota {
      * @param onUnknown receives the reason why the quota is unknown
      */
     static long sizeBytesMax(RemoteBucket source, Consumer<String> onUnknown) throws IOException {
-        Headers head = source.head("");
-        String server = head == null ? "" : Objects.toString(head.first("server"), "");
-        if (server.equals("AmazonS3")) {
+        SourceKind kind = SourceKind.of(source);
+        if (kind == SourceKind.AMAZON) {
             return 0;
         }
         try {
-            // Asked of any store, because a proxy replaces the Server header.
             S3Request request =
                     S3Request.of("GET", "minio", "admin/v3/get-bucket-quota")
                             .with("bucket", source.name());
@@ -41,7 +37,7 @@ final class SourceQuota {
         } catch (JsonProcessingException e) {
             onUnknown.accept(unknown("the response is not MinIO's"));
         } catch (RejectedRequestException e) {
-            if (e.isTransient() && server.startsWith("MinIO")) {
+            if (e.isTransient() && kind == SourceKind.MINIO) {
                 throw e;
             }
             onUnknown.accept(unknown("HTTP " + e.status()));

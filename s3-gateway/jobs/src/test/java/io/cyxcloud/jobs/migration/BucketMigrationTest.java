@@ -3,6 +3,7 @@ package io.cyxcloud.jobs.migration;
 import static io.cyxcloud.jobs.migration.FakeMinio.BUCKET;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobRow;
@@ -60,6 +61,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 class BucketMigrationTest {
     private static final String JOB = JobKind.MIGRATION.id(BUCKET);
     private static final Credential ROOT = Credential.root("key", "secret", "root", "root");
+    private static final String POLICY =
+            """
+            {"Statement": [{"Effect": "Deny", "Principal": {"AWS": ["*"]},
+              "Action": ["s3:RestoreObject"], "Resource": ["arn:aws:s3:::live/*"]}]}
+            """;
     private static final String ENCRYPTION =
             """
             <ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault>
@@ -273,6 +279,32 @@ class BucketMigrationTest {
         assertThat(QuotaDocument.read(metadata, BUCKET).sizeBytesMax()).isEqualTo(2 << 20);
         minio.set("quota", "{\"quota\":0,\"size\":1}");
         assertThat(problems(RunMode.COPY).get("")).contains("a different one");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MinIO, XMinio, true", "nginx, XMinio, true", "AmazonS3, '', false"})
+    void translatesThePolicyOfMinioEvenBehindAProxy(String server, String codes, boolean translated)
+            throws IOException {
+        minio.disguise(server, codes);
+        minio.set("policy", POLICY);
+        assertThat(problems(RunMode.COPY)).isEmpty();
+        assertThat(policyHere().contains("aws:PrincipalType")).isEqualTo(translated);
+    }
+
+    @Test
+    void leavesThePolicyOfAnUnknownStoreToTheOperator() throws IOException {
+        minio.disguise("nginx", "");
+        minio.set("policy", POLICY);
+        assertThat(problems(RunMode.DRY_RUN).get("")).contains("software is unknown");
+        assertThat(problems(RunMode.COPY).get("")).contains("software is unknown");
+        assertThatThrownBy(this::policyHere).hasMessageContaining("NoSuchBucketPolicy");
+
+        var _ = client.call(request("PUT", "").with("policy", ""), POLICY.getBytes(UTF_8));
+        assertThat(problems(RunMode.COPY)).isEmpty();
+    }
+
+    private String policyHere() throws IOException {
+        return new String(client.read(request("GET", "").with("policy", "")), UTF_8);
     }
 
     @Test

@@ -39,6 +39,8 @@ final class FakeMinio implements AutoCloseable {
     private final Map<String, String> settings = new ConcurrentHashMap<>();
     private final AtomicLong clockMs = new AtomicLong(1_700_000_000_000L);
     private volatile int failure;
+    private volatile String serverHeader = "MinIO";
+    private volatile String codePrefix = "XMinio";
 
     FakeMinio() throws IOException {
         server.createContext("/", this::handle);
@@ -67,6 +69,12 @@ final class FakeMinio implements AutoCloseable {
         settings.put(setting, document);
     }
 
+    /** Replaces the Server header, and the prefix of MinIO's own error codes. */
+    void disguise(String header, String prefix) {
+        serverHeader = header;
+        codePrefix = prefix;
+    }
+
     /** Fails all requests with a status. */
     void failWith(int status) {
         failure = status;
@@ -90,8 +98,8 @@ final class FakeMinio implements AutoCloseable {
             respond(exchange, settings.get("quota"), 403);
         } else if (key.contains("//") || prefix.contains("//")) {
             fail(exchange, 400, "XMinioInvalidObjectName");
-        } else if (after.matches("(.*/)?\\.\\.?(/.*)?")) {
-            fail(exchange, 400, "XMinioInvalidResourceName");
+        } else if ((after + "/" + prefix).matches("(.*/)?\\.\\.?(/.*)?")) {
+            fail(exchange, 400, codePrefix + "InvalidResourceName");
         } else if (key.equals("sse-c")) {
             fail(exchange, 400, "InvalidRequest");
         } else if (query.containsKey("list-type")) {
@@ -134,7 +142,7 @@ final class FakeMinio implements AutoCloseable {
         return xml.finish();
     }
 
-    private static void respond(HttpExchange exchange, String document, int statusIfNull)
+    private void respond(HttpExchange exchange, String document, int statusIfNull)
             throws IOException {
         if (document == null) {
             fail(exchange, statusIfNull, "Unavailable");
@@ -143,14 +151,14 @@ final class FakeMinio implements AutoCloseable {
         }
     }
 
-    private static void fail(HttpExchange exchange, int status, String code) throws IOException {
+    private void fail(HttpExchange exchange, int status, String code) throws IOException {
         send(exchange, status, "<Error><Code>" + code + "</Code></Error>");
     }
 
-    private static void send(HttpExchange exchange, int status, String body) throws IOException {
+    private void send(HttpExchange exchange, int status, String body) throws IOException {
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         try (exchange) {
-            exchange.getResponseHeaders().set("Server", "MinIO");
+            exchange.getResponseHeaders().set("Server", serverHeader);
             exchange.getResponseHeaders().set("Connection", "close"); // Avoids delayed ACKs.
             if (exchange.getRequestMethod().equals("HEAD")) {
                 exchange.getResponseHeaders().set("Content-Length", Integer.toString(bytes.length));
