@@ -1,6 +1,7 @@
 package io.cyxcloud.s3.auth;
 
 import io.cyxcloud.s3.auth.core.Authentication;
+import io.cyxcloud.s3.auth.core.SigningMethod;
 import io.cyxcloud.s3.encryption.core.RequestedEncryption;
 import io.cyxcloud.s3.lock.core.LockParser;
 import io.cyxcloud.s3.operations.core.S3Api;
@@ -17,6 +18,7 @@ import io.cyxcloud.s3.tagging.core.Tagging;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +39,7 @@ record RequestConditionValues(
     /** The ACL that conditions see for a part, which cannot specify one. */
     private static final String IMPLIED_PART_ACL = "bucket-owner-full-control";
 
-    /** The keys that CreateMultipartUpload fixes for all parts. */
+    /** The keys that CreateMultipartUpload fixes for all parts. A part may repeat them. */
     private static final Set<ConditionKey> FIXED_BY_UPLOAD =
             EnumSet.of(
                     ConditionKey.SERVER_SIDE_ENCRYPTION,
@@ -101,6 +103,7 @@ record RequestConditionValues(
             case ANNOTATION_PREFIX -> parameter(ANNOTATION_LISTING, "annotation-prefix");
             case MAX_ANNOTATION_RESULTS -> parameter(ANNOTATION_LISTING, "max-annotation-results");
             case OBJECT_IF_MATCH -> header(ANNOTATION_WRITES, "x-amz-object-if-match");
+            case OPERATION -> operation();
             case VERSION_ID -> permission.version();
             case DELIMITER -> parameter(LISTING, "delimiter");
             case MAX_KEYS ->
@@ -173,7 +176,10 @@ record RequestConditionValues(
         }
         return key == ConditionKey.EXISTING_OBJECT_TAG
                 ? permission.afterLookup() && permission.tags() == null
-                : FIXED_BY_UPLOAD.contains(key) && usesHeaders() && continuesUpload();
+                : FIXED_BY_UPLOAD.contains(key)
+                        && usesHeaders()
+                        && continuesUpload()
+                        && find(key, "") == null;
     }
 
     @Override
@@ -243,6 +249,21 @@ record RequestConditionValues(
                     case "POST" -> subresource == null || subresource.equals("uploads");
                     default -> false;
                 };
+    }
+
+    private @Nullable String operation() {
+        if (SigningMethod.Location.FORM.text().equals(find(ConditionKey.AUTH_TYPE, ""))) {
+            return "PostObject";
+        }
+        boolean copies = head().headers().has("x-amz-copy-source");
+        return switch (head().method() + " " + Objects.toString(subresource(), "")) {
+            case "PUT " -> copies ? "CopyObject" : null;
+            case "PUT uploadId" -> copies ? "UploadPartCopy" : "UploadPart";
+            case "POST uploadId" -> "CompleteMultipartUpload";
+            case "POST delete" -> "DeleteObjects";
+            case "GET attributes" -> "GetObjectAttributes";
+            default -> null;
+        };
     }
 
     private @Nullable String retention(ConditionKey key) {

@@ -19,6 +19,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that request values which an action ignores cannot satisfy a condition. */
 class RequestConditionValuesTest {
@@ -157,6 +159,35 @@ class RequestConditionValuesTest {
         assertThat(part.isEvaluatedElsewhere(ConditionKey.ACL)).isFalse();
         assertThat(part.find(ConditionKey.ACL, "")).isEqualTo("bucket-owner-full-control");
         assertThat(part.isUnknown(ConditionKey.REQUEST_OBJECT_TAG)).isFalse();
+    }
+
+    @Test
+    void aHeaderThatAPartRepeatsIsEvaluated() {
+        Map<String, String> headers =
+                Map.of("x-amz-server-side-encryption-customer-algorithm", "AES256");
+        assertThat(
+                        values(Action.PUT_OBJECT, "PUT", "/b/k?partNumber=1&uploadId=u", headers)
+                                .isEvaluatedElsewhere(ConditionKey.SERVER_SIDE_ENCRYPTION_CUSTOMER))
+                .isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PUT, /b/k, false,",
+        "PUT, /b/k, true, CopyObject",
+        "PUT, /b/k?tagging, true,",
+        "PUT, /b/k?partNumber=1&uploadId=u, false, UploadPart",
+        "PUT, /b/k?partNumber=1&uploadId=u, true, UploadPartCopy",
+        "POST, /b/k?uploadId=u, false, CompleteMultipartUpload",
+        "POST, /b?delete, false, DeleteObjects",
+        "GET, /b/k?versionId=1&attributes, false, GetObjectAttributes"
+    })
+    void anOperationWithTheActionsOfOthersIsNamed(
+            String method, String target, boolean copies, @Nullable String name) {
+        RequiredPermission read = RequiredPermission.onObject(Action.GET_OBJECT, "other", null);
+        Map<String, String> headers = copies ? Map.of("x-amz-copy-source", "b/other") : Map.of();
+        assertThat(values(read, method, target, headers).find(ConditionKey.OPERATION, ""))
+                .isEqualTo(name);
     }
 
     @Test

@@ -66,6 +66,11 @@ public enum ConditionKey {
      * upload needs, so that a policy can tell tagging a new object from retagging an old one.
      */
     UPLOAD("cyx:Upload"),
+    /**
+     * Not in AWS. The name of an operation that is authorized with the actions of others, such as
+     * CopyObject or UploadPart. Other operations lack it.
+     */
+    OPERATION("cyx:Operation"),
     LOCK_EVENT_HOLD("s3:object-lock-event-hold"),
     LOCK_EVENT_HOLD_DAYS("s3:object-lock-event-hold-duration-days"),
     LOCK_LEGAL_HOLD("s3:object-lock-legal-hold"),

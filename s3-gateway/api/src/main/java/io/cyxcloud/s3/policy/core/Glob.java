@@ -1,6 +1,8 @@
 package io.cyxcloud.s3.policy.core;
 
+import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A wildcard pattern in which {@code *} matches any characters and {@code ?} matches one. Matching
@@ -12,6 +14,9 @@ public final class Glob {
     private final String pattern;
     private final BitSet literals;
 
+    /** The same pattern with one character for each byte, if {@code ?} matches a byte. */
+    private final @Nullable Glob encoded;
+
     public Glob(String pattern) {
         this(pattern, NO_LITERALS);
     }
@@ -22,8 +27,28 @@ public final class Glob {
      * @param literals the positions at which {@code *} and {@code ?} match only themselves
      */
     Glob(String pattern, BitSet literals) {
+        this(pattern, literals, null);
+    }
+
+    private Glob(String pattern, BitSet literals, @Nullable Glob encoded) {
         this.pattern = pattern;
         this.literals = literals;
+        this.encoded = encoded;
+    }
+
+    /** Returns this pattern with each {@code ?} matching one byte of UTF-8. */
+    Glob bytewise() {
+        StringBuilder bytes = new StringBuilder();
+        BitSet literalBytes = new BitSet(0);
+        for (int p = 0; p < pattern.length(); p = pattern.offsetByCodePoints(p, 1)) {
+            literalBytes.set(bytes.length(), literals.get(p));
+            bytes.append(encode(Character.toString(pattern.codePointAt(p))));
+        }
+        return new Glob(pattern, literals, new Glob(bytes.toString(), literalBytes));
+    }
+
+    private static String encode(String text) {
+        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
     String pattern() {
@@ -32,10 +57,14 @@ public final class Glob {
 
     /** Returns the pattern between two positions; the end is exclusive. */
     Glob region(int start, int end) {
-        return new Glob(pattern.substring(start, end), literals.get(start, end));
+        Glob part = new Glob(pattern.substring(start, end), literals.get(start, end));
+        return encoded == null ? part : part.bytewise();
     }
 
     public boolean matches(String text) {
+        if (encoded != null) {
+            return encoded.matches(encode(text));
+        }
         int p = 0;
         int t = 0;
         int star = -1;

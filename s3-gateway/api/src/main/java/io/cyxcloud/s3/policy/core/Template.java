@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A resource or condition value that may contain policy variables: {@code ${key}}, {@code ${key,
  * 'default'}}, and the escapes {@code ${*}}, {@code ${?}} and {@code ${$}}. Substituted text is
- * never a wildcard. Immutable.
+ * never a wildcard. {@code ${byte}} is not in AWS: it is a {@code ?}, and makes each {@code ?} of
+ * the text match one byte of UTF-8, as in MinIO. Immutable.
  */
 final class Template {
     private static final Pattern VARIABLE =
@@ -23,7 +24,11 @@ final class Template {
 
     private sealed interface Part {}
 
-    private record Text(String text, boolean literal) implements Part {}
+    private record Text(String text, boolean literal, boolean bytewise) implements Part {
+        Text(String text, boolean literal) {
+            this(text, literal, false);
+        }
+    }
 
     private record Variable(ConditionKey key, String tag, @Nullable String byDefault)
             implements Part {}
@@ -72,6 +77,9 @@ final class Template {
     private static Part variable(String name, @Nullable String byDefault) {
         if (ESCAPES.contains(name) && byDefault == null) {
             return new Text(name, true);
+        }
+        if (name.equals("byte") && byDefault == null) {
+            return new Text("?", false, true);
         }
         ConditionKey key = ConditionKey.of(name);
         if (key == null || key.isMultivalued()) {
@@ -144,6 +152,7 @@ final class Template {
             }
             pattern.append(text.text());
         }
-        return new Glob(pattern.toString(), literals);
+        Glob glob = new Glob(pattern.toString(), literals);
+        return texts.stream().anyMatch(Text::bytewise) ? glob.bytewise() : glob;
     }
 }

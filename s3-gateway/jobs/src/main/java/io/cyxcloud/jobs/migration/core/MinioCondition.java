@@ -75,6 +75,19 @@ record MinioCondition(String operator, String key, List<String> values) {
                 .translateKey(action, caller);
     }
 
+    /** Returns MinIO's result for a request without the key, or a default if it is unknown. */
+    boolean holdsIfAbsent(boolean ifUnknown) {
+        if (!hasOperatorOfItsType() || values.stream().anyMatch(value -> value.contains("${"))) {
+            return ifUnknown;
+        }
+        return holds(NEVER_ABSENT.contains(key) ? "" : null);
+    }
+
+    /** Returns the values as our policies write them. */
+    List<String> valuesHere() {
+        return operator.contains("Like") ? values.stream().map(MinioResources::bytewise).toList() : values;
+    }
+
     private Translation translateKey(String action, MinioCaller caller) {
         if (MinioCaller.NAME_KEY.matcher(key).matches()) {
             return caller.name() == null ? as("aws:username") : constant(caller.name());

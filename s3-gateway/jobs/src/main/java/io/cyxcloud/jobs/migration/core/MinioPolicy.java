@@ -1,6 +1,7 @@
 package io.cyxcloud.jobs.migration.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -31,9 +32,7 @@ public record MinioPolicy(List<ObjectNode> statements, List<String> losses) {
                             + String.join(", ", MinioActions.WITHOUT_OPERATION),
                     "unlike in MinIO, a write with If-Match needs s3:GetObject, and a missing key gets 403 without s3:ListBucket",
                     "unlike in MinIO, the header x-amz-bypass-governance-retention always needs its action, which does not include s3:PutObjectRetention",
-                    "unlike in MinIO, an upload with an ACL that grants access needs s3:PutObjectAcl, and a tag count needs s3:GetObjectTagging",
-                    "unlike in MinIO, conditions on an object's tags also apply to a copy and to GetObjectAttributes",
-                    "unlike in MinIO, conditions on encryption, storage class and Object Lock apply to the start of a multipart upload, and not to its parts");
+                    "unlike in MinIO, an upload with an ACL that grants access needs s3:PutObjectAcl, and a tag count needs s3:GetObjectTagging");
 
     public static MinioPolicy translate(JsonNode policy, MinioCaller caller) {
         return translate(List.of(policy), caller);
@@ -57,6 +56,21 @@ public record MinioPolicy(List<ObjectNode> statements, List<String> losses) {
         lostByReason.forEach((reason, lost) ->
                 losses.add("loses %s: %s".formatted(String.join(", ", lost), reason)));
         return new MinioPolicy(List.copyOf(statements), List.copyOf(losses));
+    }
+
+    /**
+     * Adds the right to list buckets, which an access key's policy must state. The list has only
+     * the buckets that the key may use, as in MinIO without that right.
+     */
+    public MinioPolicy withBucketListing() {
+        ObjectNode listing =
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("Effect", "Allow")
+                        .put("Action", "s3:ListAllMyBuckets")
+                        .put("Resource", "*");
+        return new MinioPolicy(
+                Stream.concat(statements.stream(), Stream.of(listing)).toList(), losses);
     }
 
     /** Returns all statements as one document, which is invalid if there are none. */

@@ -83,6 +83,11 @@ record MinioResources(
                 .equals(objects.stream().filter(MinioResources::matchesBothKinds).toList());
     }
 
+    /** Rewrites a pattern of MinIO, whose {@code ?} matches a byte instead of a character. */
+    static String bytewise(String pattern) {
+        return pattern.replace("?", "${byte}");
+    }
+
     /** Returns whether a pattern can match a bucket, or else an object. */
     static boolean canMatch(String pattern, boolean object) {
         return matchesBothKinds(pattern) || pattern.contains("/") == object;

@@ -1,5 +1,7 @@
 package io.cyxcloud.jobs.migration.core;
 
+import static java.util.function.Predicate.not;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MinioStatement {
     private static final String UPLOAD = "cyx:Upload";
+    private static final String OPERATION = "cyx:Operation";
 
     /** These give nobody access. MinIO ignores an upload's ACL. */
     private static final List<String> PRIVATE_ACLS =
@@ -146,10 +149,12 @@ final class MinioStatement {
         if (!covers(action) || !resources.reaches(action)) {
             return List.of();
         }
-        List<MinioCondition> base =
-                conditions(MinioActions.checked(action).getFirst(), action.policyName());
+        List<MinioCondition> base = conditions(conditions, action);
         if (base == null) {
             return List.of();
+        }
+        if (MinioOperation.ALL.stream().anyMatch(one -> !affected(one, action).isEmpty())) {
+            return variantsByOperation(action, base);
         }
         if (allow) {
             // MinIO lets an anonymous caller set a retention only with an upload.
@@ -178,13 +183,68 @@ final class MinioStatement {
     }
 
     /**
+     * Keeps an Allow from the operations in which MinIO may not apply it, and extends a Deny to
+     * those in which MinIO may apply it.
+     */
+    private List<List<MinioCondition>> variantsByOperation(
+            Action action, List<MinioCondition> base) {
+        Map<List<MinioCondition>, Set<String>> namesByRest = new LinkedHashMap<>();
+        for (MinioOperation operation : MinioOperation.ALL) {
+            List<MinioCondition> affected = affected(operation, action);
+            for (MinioCondition condition : affected) {
+                onLoss.accept(
+                        operation.name(),
+                        "its condition on %s sees another value in MinIO, so the stricter result applies"
+                                .formatted(condition.key()));
+            }
+            List<MinioCondition> rest =
+                    allow
+                            ? base
+                            : conditions(
+                                    conditions.stream().filter(not(affected::contains)).toList(),
+                                    action);
+            if (rest != null && !affected.isEmpty() && mayRefuse(operation, affected)) {
+                namesByRest.computeIfAbsent(rest, _ -> new TreeSet<>()).add(operation.name());
+            }
+        }
+        List<List<MinioCondition>> variants = new ArrayList<>();
+        if (!allow || namesByRest.isEmpty()) {
+            variants.add(base);
+        }
+        String operator = allow ? "StringNotEquals" : "StringEquals";
+        namesByRest.forEach((rest, names) ->
+                variants.add(
+                        and(rest, new MinioCondition(operator, OPERATION, List.copyOf(names)))));
+        return variants;
+    }
+
+    private List<MinioCondition> affected(MinioOperation operation, Action action) {
+        return conditions.stream().filter(one -> operation.affects(action, one)).toList();
+    }
+
+    /** Returns whether, in MinIO, these conditions can cancel an Allow or satisfy a Deny. */
+    private boolean mayRefuse(MinioOperation operation, List<MinioCondition> affected) {
+        if (!operation.seesNothing()) {
+            return true;
+        }
+        return allow
+                ? !affected.stream().allMatch(one -> one.holdsIfAbsent(false))
+                : affected.stream().allMatch(one -> one.holdsIfAbsent(true));
+    }
+
+    private @Nullable List<MinioCondition> conditions(List<MinioCondition> given, Action action) {
+        return conditions(given, MinioActions.checked(action).getFirst(), action.policyName());
+    }
+
+    /**
      * Returns the conditions for an action, or null if the statement must not apply to it. A
      * condition without an equivalent cancels an Allow, and is left out of a Deny.
      */
-    private @Nullable List<MinioCondition> conditions(String checked, String actionHere) {
+    private @Nullable List<MinioCondition> conditions(
+            List<MinioCondition> given, String checked, String actionHere) {
         List<MinioCondition> result = new ArrayList<>();
         List<String> unknownKeys = new ArrayList<>();
-        for (MinioCondition condition : conditions) {
+        for (MinioCondition condition : given) {
             MinioCondition.Translation translation = condition.translate(checked, caller);
             if (translation == MinioCondition.Other.NEVER_HOLDS) {
                 return null;
@@ -290,7 +350,7 @@ final class MinioStatement {
         List<MinioCondition> base =
                 names.isEmpty() || caller.bucket() != null
                         ? null
-                        : conditions("", String.join(", ", names));
+                        : conditions(conditions, "", String.join(", ", names));
         return base == null ? List.of() : List.of(statement(names, false, List.of("*"), base));
     }
 
@@ -371,13 +431,13 @@ final class MinioStatement {
                     statement
                             .withObjectProperty("Condition")
                             .withObjectProperty(condition.operator());
-            condition.values().forEach(block.putArray(condition.key())::add);
+            condition.valuesHere().forEach(block.putArray(condition.key())::add);
         }
         return statement;
     }
 
     private static List<String> arns(Set<String> patterns) {
-        return patterns.stream().map(PolicyRequest::arn).toList();
+        return patterns.stream().map(MinioResources::bytewise).map(PolicyRequest::arn).toList();
     }
 
     private static List<MinioCondition> and(List<MinioCondition> first, MinioCondition last) {

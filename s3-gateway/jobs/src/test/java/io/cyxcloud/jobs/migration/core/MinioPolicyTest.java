@@ -129,6 +129,15 @@ class MinioPolicyTest {
                     Allow * *; Deny * * StringNotEquals aws:groups=staff      | GetObject b/k | LOST
                     Allow * *; Deny * * NumericGreaterThan s3:signatureAge=0  | GetObject b/k SIGNATURE_AGE=5 | ALLOWED
                     Allow * *; Deny * * StringLike s3:x-amz-copy-source=/b/*  | PutObject c/k COPY_SOURCE=b/k | DENIED
+                    # A question mark matches one byte
+                    Allow * b/?                                | GetObject b/k         | ALLOWED
+                    Allow * b/?                                | GetObject b/é         | DENIED
+                    Allow * b/é??                              | GetObject b/éé        | ALLOWED
+                    Allow * b/${aws:username}/?                | GetObject b/bob/é     | DENIED
+                    Allow * *; Deny * b/??                     | GetObject b/é         | DENIED
+                    Allow * !b/??                              | GetObject b/é         | DENIED
+                    Allow * * StringLike s3:prefix=?           | ListBucket b PREFIX=é | DENIED
+                    Allow * * StringEquals s3:prefix=?         | ListBucket b PREFIX=? | ALLOWED
                     """)
     void aUserKeepsMinioDecisions(String statements, String request, Outcome outcome) {
         MinioPolicy policy = MinioPolicy.translate(policy(statements), MinioCaller.USER);
@@ -166,6 +175,41 @@ class MinioPolicyTest {
                                 : BucketPolicy.parse(policy.document().getBytes(UTF_8), "b")
                                         .evaluate(request(request + " PRINCIPAL_TYPE=" + type)))
                 .isEqualTo(verdict);
+    }
+
+    @ParameterizedTest(name = "{0}: {1} in {2}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    Allow GetObject * StringEquals s3:ExistingObjectTag/t=1 | GetObject b/k EXISTING_OBJECT_TAG=1 | CopyObject UploadPartCopy GetObjectAttributes
+                    Allow * *; Deny GetObject * StringNotEquals s3:ExistingObjectTag/t=1 | GetObjectVersion b/k EXISTING_OBJECT_TAG=1 | CopyObject UploadPartCopy GetObjectAttributes
+                    Allow * *; Deny * * StringEquals s3:x-amz-storage-class=X | GetObject b/k | CopyObject UploadPartCopy
+                    Allow PutObject * StringEquals s3:x-amz-storage-class=X | PutObject b/k STORAGE_CLASS=X | UploadPart UploadPartCopy CompleteMultipartUpload PostObject
+                    Allow * *; Deny PutObject * Null s3:x-amz-server-side-encryption=true | PutObject b/k SERVER_SIDE_ENCRYPTION=AES256 | UploadPart UploadPartCopy CompleteMultipartUpload PostObject
+                    Allow PutObject * StringEquals s3:RequestObjectTag/t=1 | PutObject b/k REQUEST_OBJECT_TAG=1 | PostObject
+                    Allow DeleteObject * StringNotEquals s3:versionid= | DeleteObjectVersion b/k VERSION_ID=9 | DeleteObjects
+                    Allow * *; Deny DeleteObject * StringEquals s3:versionid= | DeleteObjectVersion b/k VERSION_ID=9 | DeleteObjects
+                    Allow * * StringEquals s3:versionid= | PutObject b/k | CopyObject UploadPartCopy
+                    """)
+    void anOperationThatSeesOtherValuesInMinioGainsNothing(
+            String statements, String request, String operations) {
+        MinioPolicy policy = MinioPolicy.translate(policy(statements), MinioCaller.USER);
+        assertThat(allows(policy.document(), request)).isTrue();
+        for (String operation : operations.split(" ", -1)) {
+            assertThat(allows(policy.document(), request + " OPERATION=" + operation)).isFalse();
+            assertThat(policy.losses()).anyMatch(loss -> loss.matches(".* " + operation + "[,:].*"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Allow PutObject * StringNotEquals s3:x-amz-storage-class=X",
+        "Allow * *; Deny PutObject * StringEquals s3:x-amz-storage-class=X"
+    })
+    void aPartStaysAllowedIfItPassesInMinio(String statements) {
+        MinioPolicy policy = MinioPolicy.translate(policy(statements), MinioCaller.USER);
+        assertThat(allows(policy.document(), "PutObject b/k OPERATION=UploadPart")).isTrue();
     }
 
     @Test
