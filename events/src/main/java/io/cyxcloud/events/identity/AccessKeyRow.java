@@ -1,4 +1,18 @@
 package io.cyxcloud.events.identity;
 
-/** An access key of a user. The secret is stored only in the event that created the key. */
-public record AccessKeyRow(String accessKey, AccessKeyStatus status, long createdMs) {}
+/**
+ * An access key of a user. Its secret and its policy are stored only in the event that created it.
+ *
+ * @param expiresMs the time from which the key is rejected, Unix ms; 0 for never
+ * @param restricted whether the key has its own policy
+ */
+public record AccessKeyRow(
+        String accessKey,
+        AccessKeyStatus status,
+        long createdMs,
+        long expiresMs,
+        boolean restricted) {
+    public AccessKeyRow withStatus(AccessKeyStatus other) {
+        return new AccessKeyRow(accessKey, other, createdMs, expiresMs, restricted);
+    }
+}

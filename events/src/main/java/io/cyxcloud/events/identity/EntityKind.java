@@ -5,8 +5,8 @@ public enum EntityKind {
     USER(IdentityLimits.USERS_MAX, IdentityLimits.NAME_CHARS_MAX, 2_048, 0),
     GROUP(300, 128, 5_120, 0),
     ROLE(1_000, 64, 10_240, 2_048),
-    /** A managed policy. */
-    POLICY(1_500, 128, 0, 6_144);
+    /** A managed policy. Its document can be as long as in MinIO, which allows more than IAM. */
+    POLICY(1_500, 128, 0, 20_480);
 
     private final int countMax;
     private final int nameCharsMax;

@@ -77,13 +77,29 @@ public sealed interface IdentityCommand {
     }
 
     /**
-     * Creates an active access key for a user.
+     * Creates an access key for a user.
      *
      * @param accessKey access key id, generated or chosen by the sender, like the secret
      */
     record CreateAccessKey(
-            CommandId commandId, String user, String accessKey, EncryptedSecret secret, long atMs)
+            CommandId commandId,
+            String user,
+            String accessKey,
+            EncryptedSecret secret,
+            AccessKeyStatus status,
+            KeyLimits limits,
+            long atMs)
             implements ForUser {
+        /** Creates the command for an active key without limits. */
+        public CreateAccessKey(
+                CommandId commandId,
+                String user,
+                String accessKey,
+                EncryptedSecret secret,
+                long atMs) {
+            this(commandId, user, accessKey, secret, AccessKeyStatus.ACTIVE, KeyLimits.NONE, atMs);
+        }
+
         @Override
         public String subject() {
             return accessKey;

@@ -31,6 +31,8 @@ public sealed interface IdentityEvent {
             String ownerId,
             String accessKey,
             EncryptedSecret secret,
+            AccessKeyStatus status,
+            KeyLimits limits,
             long atMs)
             implements ForUser {}
 

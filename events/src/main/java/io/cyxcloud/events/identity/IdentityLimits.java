@@ -7,14 +7,20 @@ import java.util.regex.Pattern;
  * Limits on users, access keys and policies. The decider enforces them, and readers rely on them.
  */
 public final class IdentityLimits {
-    /** Maximum users per cluster. A gateway keeps all keys in memory, at about 500 bytes each. */
+    /** Maximum users per cluster. */
     public static final int USERS_MAX = 10_000;
 
-    /** Maximum access keys per user, active or not. As in IAM, two allow key rotation. */
-    public static final int KEYS_PER_USER_MAX = 2;
+    /** Maximum access keys per user, active or not. Each reply about a user lists them. */
+    public static final int KEYS_PER_USER_MAX = 1_000;
 
-    /** Maximum access keys per cluster. */
-    public static final int KEYS_MAX = USERS_MAX * KEYS_PER_USER_MAX;
+    /**
+     * Maximum access keys per cluster. One response of 16 MiB lists them all, at up to 150 bytes
+     * each. A gateway keeps them in memory, with policies that the log's size limit bounds.
+     */
+    public static final int KEYS_MAX = 50_000;
+
+    /** MinIO allows 4,096, and a translation can be ten times as long. */
+    public static final int KEY_POLICY_CHARS_MAX = 40_960;
 
     /** The initial limit of {@code cyx.identity-events}: about 260,000 changes. */
     public static final long EVENTS_BYTES_MAX = 256L << 20;
@@ -36,10 +42,10 @@ public final class IdentityLimits {
     /** Maximum size of an encrypted secret. */
     public static final int SECRET_BYTES_MAX = 1_024;
 
-    public static final int GROUPS_PER_USER_MAX = 10;
+    public static final int GROUPS_PER_USER_MAX = 100;
 
-    /** Maximum managed policies attached to one user, group or role. */
-    public static final int ATTACHED_MAX = 10;
+    /** Maximum managed policies attached to one user, group or role. IAM allows 10, MinIO any number. */
+    public static final int ATTACHED_MAX = 100;
 
     public static final int POLICY_NAME_CHARS_MAX = 128;
     public static final int DESCRIPTION_CHARS_MAX = 1_000;

@@ -11,7 +11,6 @@ import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -267,9 +266,9 @@ class ConditionKeysIT {
     /** Denies CreateBucket to bob under a condition. */
     private void identity(String condition) {
         String document = document("", deny("s3:CreateBucket", condition));
-        var parsed = IdentityPolicies.NONE.withSessionPolicy(document).sessionPolicy();
+        var parsed = IdentityPolicies.NONE.withSessionPolicy(document).restrictions().getFirst();
         gateway.setPolicies(
-                "bob", new IdentityPolicies(Objects.requireNonNull(parsed), null, false));
+                "bob", new IdentityPolicies(parsed, List.of(), false));
     }
 
     private void put(Consumer<PutObjectRequest.Builder> members) {

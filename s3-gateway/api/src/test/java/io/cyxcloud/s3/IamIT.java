@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.audit.AuditEvent;
+import io.cyxcloud.events.identity.AccessKeyStatus;
+import io.cyxcloud.events.identity.IdentityEvent;
+import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.events.log.AuditLog;
+import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.SecretCipher;
@@ -29,8 +33,10 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -84,6 +90,8 @@ class IamIT {
 
     @TempDir private Path directory;
     private S3Gateway gateway;
+    private AccessKeys keys;
+    private SecretCipher secrets;
     private TokenIssuer issuer;
     private IamClient root;
     private final List<AuditEvent> audited = new CopyOnWriteArrayList<>();
@@ -91,9 +99,9 @@ class IamIT {
     @BeforeEach
     void start() throws IOException {
         FileKeyProvider master = FileKeyProvider.open(directory.resolve("kek"));
-        SecretCipher secrets = new SecretCipher(master);
+        secrets = new SecretCipher(master);
         UserCredentials credentials = new UserCredentials(ROOT, secrets);
-        AccessKeys keys = new AccessKeys();
+        keys = new AccessKeys();
         credentials.setUsers(keys);
         InMemoryPlacement placement = new InMemoryPlacement();
         placement.onIdentityEvent(keys::apply);
@@ -583,6 +591,43 @@ class IamIT {
             s3.listObjectsV2(b -> b.bucket("revoked"));
             s3.putBucketPolicy(b -> b.bucket("revoked").policy(policy.formatted("2999-01-01")));
             LoopbackGateway.denied(() -> s3.listObjectsV2(b -> b.bucket("revoked")));
+        }
+    }
+
+    @Test
+    void aKeysLimitsBindTheOwnerOfABucketAndItsSessions() {
+        AccessKey alice = user("alice");
+        String all = READS.replace("s3:Get*", "*");
+        root.putUserPolicy(b -> b.userName("alice").policyName("all").policyDocument(all));
+        Instant expiry = Instant.now().plusSeconds(600).truncatedTo(ChronoUnit.SECONDS);
+        keys.apply(
+                new IdentityEvent.AccessKeyCreated(
+                        new CommandId(UUID.randomUUID()),
+                        "alice",
+                        root.getUser(b -> b.userName("alice")).user().userId(),
+                        "limited",
+                        secrets.encrypt("limited", "secret"),
+                        AccessKeyStatus.ACTIVE,
+                        new KeyLimits(
+                                READS.replace("\"s3:Get*\"", "[\"s3:Get*\",\"sts:*\",\"iam:*\"]"),
+                                expiry.toEpochMilli()),
+                        0));
+        AccessKey key = AccessKey.builder().accessKeyId("limited").secretAccessKey("secret").build();
+        try (S3Client hers = s3(alice);
+                S3Client limited = s3(key);
+                IamClient iam = iam("limited", "secret");
+                StsClient sts = sts(longTermCredentials(key))) {
+            hers.createBucket(b -> b.bucket("of-alice"));
+            limited.getBucketLocation(b -> b.bucket("of-alice"));
+            for (ThrowingCallable call :
+                    List.<ThrowingCallable>of(
+                            () -> limited.createBucket(b -> b.bucket("another")),
+                            () -> limited.deleteBucketPolicy(b -> b.bucket("of-alice")),
+                            () -> limited.deleteObject(b -> b.bucket("of-alice").key("k")),
+                            iam::createAccessKey)) {
+                assertThatThrownBy(call).hasMessageContaining("Status Code: 403");
+            }
+            assertThat(sts.getSessionToken().credentials().expiration()).isEqualTo(expiry);
         }
     }
 

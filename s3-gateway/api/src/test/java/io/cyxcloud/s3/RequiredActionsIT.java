@@ -16,7 +16,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -324,9 +323,9 @@ class RequiredActionsIT {
 
     private IdentityPolicies identity(String user, String statement) {
         var parsed =
-                IdentityPolicies.NONE.withSessionPolicy(document("", statement)).sessionPolicy();
+                IdentityPolicies.NONE.withSessionPolicy(document("", statement)).restrictions().getFirst();
         IdentityPolicies policies =
-                new IdentityPolicies(Objects.requireNonNull(parsed), null, false);
+                new IdentityPolicies(parsed, List.of(), false);
         gateway.setPolicies(user, policies);
         return policies;
     }

@@ -14,6 +14,7 @@ import io.cyxcloud.events.identity.IdentityEvent.EntityChanged;
 import io.cyxcloud.events.identity.IdentityEvent.EntityDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.InlinePolicy;
+import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.ingest.InlineBodies;
@@ -87,6 +88,8 @@ class UsersIT {
                             name + "-id",
                             name + "-key",
                             secrets.encrypt(name + "-key", name + "-secret"),
+                            AccessKeyStatus.ACTIVE,
+                            KeyLimits.NONE,
                             2));
         }
         root = client(ROOT.accessKey(), ROOT.secretKey());

@@ -110,9 +110,17 @@ public record Caller(
 
     /** Returns the rejection for a missing permission. */
     public AdminException denial(String action, String resource) {
+        String advice =
+                credential.policies().restrictions().isEmpty()
+                        ? "Ask an administrator for a policy that allows it."
+                        : "The limits of this access key or session apply in addition to its policies.";
         return AdminException.denied(
-                "%s is not allowed to perform %s%s. Ask an administrator for a policy that allows it."
-                        .formatted(name(), action, resource.equals("*") ? "" : " on " + resource));
+                "%s is not allowed to perform %s%s. %s"
+                        .formatted(
+                                name(),
+                                action,
+                                resource.equals("*") ? "" : " on " + resource,
+                                advice));
     }
 
     private Verdict verdict(String action, String resource) {

@@ -4,18 +4,27 @@ import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.Route;
+import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.SetAccessKeyStatus;
+import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
+import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
 import io.cyxcloud.events.identity.IdentityLimits;
+import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.events.identity.UserRow;
+import io.cyxcloud.events.log.EventTail;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.identity.AccessKeyPair;
+import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -23,6 +32,9 @@ import java.util.regex.Pattern;
 record AccessKeyRoutes(Identities identities) {
     /** Admits the secrets of MinIO and AWS. Credentials files cannot hold all other characters. */
     private static final Pattern SECRET = Pattern.compile("[!-~]{8,128}");
+
+    /** The end of the year 9999. Clients cannot show later times. */
+    private static final long EXPIRES_MS_MAX = 253_402_300_799_999L;
 
     List<Route<?, ?>> routes() {
         return List.of(
@@ -33,7 +45,11 @@ record AccessKeyRoutes(Identities identities) {
                 new Route<>(
                         UserApi.CREATE_KEY,
                         key -> identities.arn(Entity.user(key.name())),
-                        (caller, key) -> create(caller, key.name(), pair(key))),
+                        this::create),
+                new Route<>(
+                        UserApi.GET_KEY_POLICY,
+                        key -> userArn(key.accessKey()),
+                        (_, key) -> policy(key.accessKey())),
                 new Route<>(UserApi.UPDATE_KEY, key -> userArn(key.accessKey()), this::update),
                 new Route<>(UserApi.DELETE_KEY, key -> userArn(key.accessKey()), this::delete),
                 Route.of(
@@ -41,11 +57,10 @@ record AccessKeyRoutes(Identities identities) {
                         (caller, _) -> list(self(caller, UserApi.LIST_KEYS))),
                 Route.of(
                         UserApi.CREATE_OWN_KEY,
-                        (caller, _) ->
-                                create(
-                                        caller,
-                                        self(caller, UserApi.CREATE_KEY).name(),
-                                        AccessKeyPair.generate())),
+                        (caller, _) -> {
+                            String user = self(caller, UserApi.CREATE_KEY).name();
+                            return create(caller, new UserApi.NewKey(user, null, null));
+                        }),
                 Route.of(
                         UserApi.UPDATE_OWN_KEY,
                         (caller, key) -> {
@@ -63,7 +78,13 @@ record AccessKeyRoutes(Identities identities) {
     static UserApi.KeyList list(UserRow user) {
         return new UserApi.KeyList(
                 user.keys().stream()
-                        .map(key -> new UserApi.Key(key.accessKey(), key.status(), key.createdMs()))
+                        .map(key ->
+                                new UserApi.Key(
+                                        key.accessKey(),
+                                        key.status(),
+                                        key.createdMs(),
+                                        key.expiresMs(),
+                                        key.restricted()))
                         .toList());
     }
 
@@ -133,13 +154,54 @@ record AccessKeyRoutes(Identities identities) {
         return new AccessKeyPair(accessKey, secret);
     }
 
-    private UserApi.CreatedKey create(Caller caller, String user, AccessKeyPair pair)
-            throws IOException {
+    private static KeyLimits limits(UserApi.NewKey key, long nowMs) {
+        String policy = key.policy();
+        Long expiresMs = key.expiresMs();
+        if (expiresMs != null && (expiresMs <= nowMs || expiresMs > EXPIRES_MS_MAX)) {
+            throw AdminException.invalid(
+                    "the expiry must be in the future, and before the year 10000");
+        }
+        return new KeyLimits(
+                policy == null ? "" : IdentityPolicies.check(policy),
+                expiresMs == null ? 0 : expiresMs);
+    }
+
+    private UserApi.CreatedKey create(Caller caller, UserApi.NewKey key) throws IOException {
+        AccessKeyPair pair = pair(key);
+        KeyLimits limits = limits(key, caller.nowMs());
         EncryptedSecret secret = identities.registry().encryptSecret(pair);
         var _ =
                 identities.execute(id ->
-                        new CreateAccessKey(id, user, pair.accessKey(), secret, caller.nowMs()));
+                        new CreateAccessKey(
+                                id,
+                                key.name(),
+                                pair.accessKey(),
+                                secret,
+                                Objects.requireNonNullElse(key.status(), AccessKeyStatus.ACTIVE),
+                                limits,
+                                caller.nowMs()));
         return new UserApi.CreatedKey(pair.accessKey(), pair.secret());
+    }
+
+    /** Reads the log, because a user's row is too small for the policies of all its keys. */
+    private UserApi.KeyPolicy policy(String accessKey) throws IOException, InterruptedException {
+        List<String> policies = new ArrayList<>();
+        EventTail.readAll(
+                identities.cluster().context().kafka(),
+                Topics.IDENTITY_EVENTS,
+                (_, _, event) -> {
+                    if (event instanceof AccessKeyCreated key
+                            && key.accessKey().equals(accessKey)) {
+                        policies.add(key.limits().policy());
+                    } else if (event instanceof AccessKeyDeleted key
+                            && key.accessKey().equals(accessKey)) {
+                        policies.clear();
+                    }
+                });
+        if (policies.isEmpty()) {
+            throw AdminException.notFound("there is no access key " + accessKey);
+        }
+        return new UserApi.KeyPolicy(policies.getLast().isEmpty() ? null : policies.getLast());
     }
 
     private UserApi.Name update(Caller caller, UserApi.KeyChange key) {

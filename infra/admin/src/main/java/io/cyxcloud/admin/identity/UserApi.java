@@ -42,12 +42,41 @@ public final class UserApi {
 
     public record NewUser(String name, @Nullable String displayName) {}
 
-    public record Key(String accessKey, AccessKeyStatus status, long createdMs) {}
+    /**
+     * An access key. {@code expiresMs} is 0 if it does not expire. It is {@code restricted} if it
+     * has its own policy.
+     */
+    public record Key(
+            String accessKey,
+            AccessKeyStatus status,
+            long createdMs,
+            long expiresMs,
+            boolean restricted) {}
+
+    /** The policy of an access key; null if it has none. */
+    public record KeyPolicy(@Nullable String policy) {}
 
     public record KeyList(List<Key> keys) {}
 
-    /** A chosen key pair, or neither part to generate one. */
-    public record NewKey(String name, @Nullable String accessKey, @Secret @Nullable String secret) {
+    /**
+     * A chosen key pair, or neither part to generate one.
+     *
+     * @param policy a policy that must allow each request, in addition to the user's
+     * @param expiresMs the time from which the key is rejected, Unix ms; null for never
+     * @param status null for active
+     */
+    public record NewKey(
+            String name,
+            @Nullable String accessKey,
+            @Secret @Nullable String secret,
+            @Nullable String policy,
+            @Nullable Long expiresMs,
+            @Nullable AccessKeyStatus status) {
+        /** Creates the request for an active key without limits. */
+        public NewKey(String name, @Nullable String accessKey, @Nullable String secret) {
+            this(name, accessKey, secret, null, null, null);
+        }
+
         @Override
         public String toString() {
             return "new key of " + name;
@@ -145,7 +174,16 @@ public final class UserApi {
                             "iam:CreateAccessKey",
                             NewKey.class,
                             CreatedKey.class,
-                            "Give a user a generated or chosen key pair.")
+                            "Give a user a generated or chosen key pair, with an optional policy and expiry.")
+                    .with(Endpoint.Access.RESOURCE);
+    public static final Endpoint<KeyId, KeyPolicy> GET_KEY_POLICY =
+            Endpoint.get(
+                            "getAccessKeyPolicy",
+                            "/access-keys/policy",
+                            "iam:ListAccessKeys",
+                            KeyId.class,
+                            KeyPolicy.class,
+                            "Return the policy of an access key.")
                     .with(Endpoint.Access.RESOURCE);
     public static final Endpoint<KeyChange, Name> UPDATE_KEY =
             Endpoint.post(

@@ -51,7 +51,8 @@ public final class ShareRoutes {
         CyxConfig config = cluster.config();
         Credential key = caller.credential();
         long signedSeconds = caller.nowMs() / 1_000;
-        long seconds = request.seconds();
+        long seconds =
+                Math.min(request.seconds(), cluster.users().expiresMs(key) / 1_000 - signedSeconds);
         String token =
                 key.session() == null
                         ? null

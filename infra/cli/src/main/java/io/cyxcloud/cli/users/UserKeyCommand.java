@@ -3,9 +3,12 @@ package io.cyxcloud.cli.users;
 import io.cyxcloud.admin.identity.UserApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.cli.options.TimestampArgument;
 import io.cyxcloud.events.identity.AccessKeyStatus;
+import io.cyxcloud.runtime.config.ConfigValue;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -35,15 +38,54 @@ public final class UserKeyCommand implements Callable<Integer> {
 
     @Command(
             name = "create",
-            description = "Create an access key for a user. The secret is shown only once.")
+            description = "Create an access key for a user. The secret is shown only once.",
+            footer = "A key with a policy or an expiry cannot create or activate keys.")
     int create(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "NAME", description = "User name.") String name,
             @Option(names = "--json", description = "Print a JSON object.") boolean json,
+            @Option(
+                            names = "--policy",
+                            paramLabel = "FILE",
+                            description =
+                                    "Limit the key to what both this IAM policy and the user's policies allow.")
+                    @Nullable Path policy,
+            @Option(
+                            names = "--expires",
+                            paramLabel = "TIME",
+                            description =
+                                    "When the key stops working: after a duration such as 90d, or at a time such as 2027-06-30T00:00:00Z.")
+                    @Nullable String expires,
             @Mixin KeyPairOptions pair)
             throws InterruptedException, IOException {
-        UserApi.NewKey request = pair.request(name);
+        UserApi.NewKey chosen = pair.request(name);
+        UserApi.NewKey request =
+                new UserApi.NewKey(
+                        name,
+                        chosen.accessKey(),
+                        chosen.secret(),
+                        policy == null ? null : UserPolicyCommand.read(policy),
+                        expires == null ? null : expiresMs(expires, System.currentTimeMillis()),
+                        null);
         show(spec, admin.call(UserApi.CREATE_KEY, request), request, json);
+        return 0;
+    }
+
+    /** Parses a duration from now, or a time. */
+    static long expiresMs(String text, long nowMs) {
+        try {
+            return Math.addExact(nowMs, ConfigValue.duration(text).toMillis());
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            return TimestampArgument.parseMs(text);
+        }
+    }
+
+    @Command(name = "policy", description = "Print the policy of an access key.")
+    int policy(@Mixin AdminOptions admin, @Mixin KeyParameter key)
+            throws InterruptedException, IOException {
+        String policy =
+                admin.call(UserApi.GET_KEY_POLICY, new UserApi.KeyId(key.accessKey)).policy();
+        Terminal.print(spec, policy == null ? key.accessKey + " has no policy" : policy);
         return 0;
     }
 
@@ -54,7 +96,9 @@ public final class UserKeyCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "Missing required NAME or COMMAND");
         }
         List<UserApi.Key> keys = admin.call(UserApi.LIST_KEYS, new UserApi.Name(listed)).keys();
-        Terminal.write(spec, json ? UserReport.json(keys) : UserReport.keys(keys));
+        Terminal.write(
+                spec,
+                json ? UserReport.json(keys) : UserReport.keys(keys, System.currentTimeMillis()));
         return 0;
     }
 

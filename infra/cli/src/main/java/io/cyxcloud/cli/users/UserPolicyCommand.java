@@ -163,7 +163,7 @@ public final class UserPolicyCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static String read(Path file) {
+    static String read(Path file) {
         try {
             return IdentityPolicies.check(Files.readString(file));
         } catch (IOException e) {

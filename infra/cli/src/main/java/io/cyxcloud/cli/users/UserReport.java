@@ -35,16 +35,22 @@ final class UserReport {
     }
 
     /** Returns a table with one line per access key. */
-    static String keys(List<UserApi.Key> keys) {
-        StringBuilder out = new StringBuilder("access key               status    created\n");
+    static String keys(List<UserApi.Key> keys, long nowMs) {
+        String line = "%-24s %-8s  %-20s  %-20s  %s%n";
+        StringBuilder out =
+                new StringBuilder(
+                        line.formatted("access key", "status", "created", "expires", "policy"));
         for (UserApi.Key key : keys) {
+            boolean expires = key.expiresMs() != 0;
             out.append(
-                    String.format(
-                            Locale.ROOT,
-                            "%-24s %-8s  %s%n",
+                    line.formatted(
                             key.accessKey(),
-                            key.status().name().toLowerCase(Locale.ROOT),
-                            time(key.createdMs())));
+                            expires && key.expiresMs() <= nowMs
+                                    ? "expired"
+                                    : key.status().name().toLowerCase(Locale.ROOT),
+                            time(key.createdMs()),
+                            expires ? time(key.expiresMs()) : "never",
+                            key.restricted() ? "own" : "none"));
         }
         return out.toString();
     }

@@ -17,7 +17,11 @@ class UserCommandTest {
     private static final List<UserApi.Key> KEYS =
             List.of(
                     new UserApi.Key(
-                            "CYXKEYAAAAAAAAAAAAAA", AccessKeyStatus.INACTIVE, 1_700_000_001_000L));
+                            "CYXKEYAAAAAAAAAAAAAA",
+                            AccessKeyStatus.INACTIVE,
+                            1_700_000_001_000L,
+                            1_700_000_002_000L,
+                            true));
     private static final UserApi.User ALICE =
             new UserApi.User(
                     "alice",
@@ -47,11 +51,18 @@ class UserCommandTest {
                 .last()
                 .asString()
                 .matches("alice +Alice A\\. +1 +2023-11-14T22:13:20Z +(ab){32}");
-        assertThat(UserReport.keys(KEYS).lines().toList())
+        assertThat(UserReport.keys(KEYS, 0).lines().toList())
                 .hasSize(2)
                 .last()
                 .asString()
-                .matches("CYXKEYAAAAAAAAAAAAAA +inactive +2023-11-14T22:13:21Z");
+                .matches("CYXKEYAAAAAAAAAAAAAA +inactive +2023-11-14T22:13:21Z +\\S+:22Z +own");
+        assertThat(UserReport.keys(KEYS, 1_700_000_002_000L)).contains(" expired ");
+    }
+
+    @Test
+    void anExpiryIsADurationOrATime() {
+        assertThat(UserKeyCommand.expiresMs("2h", 5)).isEqualTo(7_200_005);
+        assertThat(UserKeyCommand.expiresMs("1970-01-01T00:01:00Z", 5)).isEqualTo(60_000);
     }
 
     @Test

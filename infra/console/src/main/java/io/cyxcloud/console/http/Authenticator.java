@@ -113,11 +113,12 @@ public final class Authenticator {
                         .orElseThrow(() -> {
                             attempts.recordFailure(address, nowMs);
                             return AdminException.denied(
-                                    "the access key or the secret key is wrong, or the key is disabled");
+                                    "the access key or the secret key is wrong, or the key is disabled or has expired");
                         });
         token(call).ifPresent(sessions::end);
         String token = newToken();
-        long endMs = Math.min(expiresMs, nowMs + ConsoleLimits.SESSION_MS);
+        long keyEndMs = Math.min(expiresMs, credentials.expiresMs(credential));
+        long endMs = Math.min(keyEndMs, nowMs + ConsoleLimits.SESSION_MS);
         sessions.begin(
                 token,
                 new Login(

@@ -18,17 +18,43 @@ const askForKey = name =>
     title: 'Create an access key',
     action: 'Create',
     content: [
-      el('p', {}, 'Leave both fields empty to generate a key pair.'),
+      el('p', {}, 'Leave the first two fields empty to generate a key pair.'),
       field('Access key', input('accessKey'), '3 to 128 letters, digits or any of ._@+-'),
       field(
         'Secret key',
         input('secret', {type: 'password', autocomplete: 'new-password'}),
         '8 to 128 characters, without spaces.',
       ),
+      field('Expires', input('expires', {type: 'datetime-local'}), 'Optional, in your local time.'),
+      field(
+        'Policy of the key',
+        el('textarea', {name: 'policy', class: 'mono', rows: 5, spellcheck: 'false'}),
+        "Optional JSON. The key can do only what both this and the user's policies allow.",
+      ),
     ],
     submit: values =>
-      post('access-keys/create', {name, accessKey: values.accessKey || null, secret: values.secret || null}),
+      post('access-keys/create', {
+        name,
+        accessKey: values.accessKey || null,
+        secret: values.secret || null,
+        policy: values.policy.trim() || null,
+        expiresMs: values.expires ? new Date(values.expires).getTime() : null,
+      }),
   });
+
+async function showPolicy({accessKey}) {
+  const {policy} = await get('access-keys/policy', {accessKey});
+  await dialog({
+    title: `Policy of ${accessKey}`,
+    wide: true,
+    content: el('pre', {class: 'mono'}, JSON.stringify(JSON.parse(policy), null, 2)),
+  });
+}
+
+function statusOf(key) {
+  if (key.expiresMs && key.expiresMs <= Date.now()) return 'Expired';
+  return key.status === 'ACTIVE' ? 'Active' : 'Disabled';
+}
 
 /** Returns the keys of a user with their controls. Without a name, they are the caller's own. */
 export function keyList(name) {
@@ -45,6 +71,7 @@ export function keyList(name) {
   const changing = work => async () => (await work()) && list.reload();
   const controls = key =>
     actions(
+      key.restricted && can('getAccessKeyPolicy') && button('Show policy', () => showPolicy(key)),
       may('update') &&
         (key.status === 'ACTIVE'
           ? button(
@@ -77,8 +104,10 @@ export function keyList(name) {
             'Access keys',
             [
               {title: 'Access key', cell: key => el('span', {class: 'mono'}, key.accessKey)},
-              {title: 'Status', cell: key => (key.status === 'ACTIVE' ? 'Active' : 'Disabled')},
+              {title: 'Status', cell: statusOf},
               {title: 'Created', cell: key => time(key.createdMs)},
+              {title: 'Expires', cell: key => (key.expiresMs ? time(key.expiresMs) : 'Never')},
+              {title: 'Restricted', cell: key => (key.restricted ? 'By its policy' : 'No')},
               {title: 'Actions', unseen: true, right: true, cell: controls},
             ],
             keys,
@@ -101,7 +130,7 @@ export function ownKeys(container) {
   else
     content = card(
       'Access keys',
-      el('p', {class: 'quiet-text'}, 'You can have two keys, so that you can replace one without downtime.'),
+      el('p', {class: 'quiet-text'}, 'You can have several keys, so that you can replace one without downtime.'),
       keyList(),
     );
   container.replaceChildren(heading('My access keys'), content);

@@ -4,6 +4,7 @@ import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import io.cyxcloud.s3.protocol.core.Owner;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,8 +28,8 @@ final class FakeKeys implements Credentials {
                             + "]}";
             var parsed =
                     Objects.requireNonNull(
-                            IdentityPolicies.NONE.withSessionPolicy(document).sessionPolicy());
-            user = user.with(new IdentityPolicies(parsed, null, false));
+                            IdentityPolicies.NONE.withSessionPolicy(document).restrictions().getFirst());
+            user = user.with(new IdentityPolicies(parsed, List.of(), false));
         }
         keys.put(name, user);
     }

@@ -134,6 +134,37 @@ class IdentityApiIT {
         }
     }
 
+    @Test
+    void aKeyWithLimitsCannotEscapeThem() throws Exception {
+        String policy =
+                "{\"Statement\":{\"Effect\":\"Allow\",\"Action\":\"iam:*\",\"Resource\":\"*\"}}";
+        long expiresMs = System.currentTimeMillis() + Duration.ofDays(1).toMillis();
+        UserApi.Name name = new UserApi.Name("api-limited");
+        try (AdminClient root = root()) {
+            var _ = root.call(UserApi.CREATE, new UserApi.NewUser(name.name(), null));
+            var _ = root.call(USERS.attach(), new PolicyApi.Binding(name.name(), "administrator"));
+            var _ =
+                    root.call(
+                            UserApi.CREATE_KEY,
+                            new UserApi.NewKey(
+                                    name.name(), name.name(), SECRET, policy, expiresMs, null));
+        }
+        try (AdminClient limited = connect(name.name(), SECRET)) {
+            Awaitility.await()
+                    .atMost(PROPAGATION_TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> limited.call(UserApi.LIST_KEYS, name) != null);
+            assertThat(limited.call(UserApi.LIST_KEYS, name).keys())
+                    .singleElement()
+                    .matches(key -> key.restricted() && key.expiresMs() == expiresMs);
+            assertThat(limited.call(UserApi.GET_KEY_POLICY, new UserApi.KeyId(name.name())))
+                    .isEqualTo(new UserApi.KeyPolicy(policy));
+            assertStatus(403, () -> limited.call(UserApi.CREATE_OWN_KEY, None.VALUE));
+            UserApi.NewKey another = new UserApi.NewKey(name.name(), null, null);
+            assertStatus(403, () -> limited.call(UserApi.CREATE_KEY, another));
+        }
+    }
+
     private static PolicyApi.AccessResult check(AdminClient root, String action) throws Exception {
         return root.call(
                 PolicyApi.CHECK,

@@ -239,7 +239,8 @@ class UserIT {
         assertFails("user ann already exists", "create", "ann");
         assertFails("delete them first", "delete", "ann");
         ok("key", "create", "ann");
-        assertFails("which is the limit", "key", "create", "ann");
+        ok("key", "create", "ann", "--expires", "30d");
+        assertFails("must be in the future", "key", "create", "ann", "--expires", "1");
         assertFails("'cyxcloud user'", "key", "create", "carol");
         for (String line : ok("key", "ann", "--json").out().lines().toList()) {
             ok("key", "delete", Json.MAPPER.readTree(line).get("accessKey").asText());

@@ -23,6 +23,7 @@ import org.apache.kafka.common.utils.Bytes;
  */
 final class IdentityKeys {
     static final char USERS = 'e';
+    static final char ACCESS_KEYS = 'a';
     static final char ENTITIES = 'E';
     static final char DECIDED_AT = 'z';
     private static final int UUID_BYTES = 16;
@@ -47,7 +48,7 @@ final class IdentityKeys {
     }
 
     static Bytes accessKey(String accessKey) {
-        return new KeyBuilder('a').text(accessKey).key();
+        return new KeyBuilder(ACCESS_KEYS).text(accessKey).key();
     }
 
     static Bytes decided(CommandId command) {

@@ -89,7 +89,7 @@ public final class IdentityTables {
                             previousReply,
                             user(create.user()),
                             holder(create.accessKey()) != null,
-                            0,
+                            count(StoreKeys.table(IdentityKeys.ACCESS_KEYS)),
                             false);
             case SetAccessKeyStatus set ->
                     new IdentityState(previousReply, userOfKey(set.accessKey()), true, 0, false);

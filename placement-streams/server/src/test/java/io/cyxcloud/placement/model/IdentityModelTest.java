@@ -3,7 +3,6 @@ package io.cyxcloud.placement.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.identity.AccessKeyRow;
-import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.IdentityCommand;
@@ -96,7 +95,7 @@ class IdentityModelTest {
                         yield false;
                     }
                     List<AccessKeyRow> keys = new ArrayList<>(user.keys());
-                    keys.add(new AccessKeyRow(c.accessKey(), AccessKeyStatus.ACTIVE, c.atMs()));
+                    keys.add(new AccessKeyRow(c.accessKey(), c.status(), c.atMs(), 0, false));
                     put(user, keys);
                     yield true;
                 }
@@ -108,10 +107,7 @@ class IdentityModelTest {
                                 user.keys().stream()
                                         .map(k ->
                                                 k.accessKey().equals(c.accessKey())
-                                                        ? new AccessKeyRow(
-                                                                k.accessKey(),
-                                                                c.status(),
-                                                                k.createdMs())
+                                                        ? k.withStatus(c.status())
                                                         : k)
                                         .toList());
                     }

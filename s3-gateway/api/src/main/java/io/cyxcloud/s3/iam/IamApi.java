@@ -137,6 +137,7 @@ public final class IamApi implements AccountService {
                         service.name(),
                         form,
                         caller,
+                        credentials.expiresMs(caller),
                         directory,
                         account,
                         new GlobalConditionValues(head, caller.requester(), peer, now),

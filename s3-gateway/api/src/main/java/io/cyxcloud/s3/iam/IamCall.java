@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
  * reveals anything. Not thread-safe.
  *
  * @param service the service prefix used in policies
+ * @param keyExpiresMs when the long-term key behind the caller expires, Unix ms
  * @param directory the users, groups, roles and policies
  * @param account the account that owns groups and policies, which is the root key's
  * @param values the condition key values for the caller's policies
@@ -34,6 +35,7 @@ record IamCall(
         String service,
         IamForm form,
         Credential caller,
+        long keyExpiresMs,
         IamDirectory directory,
         String account,
         ConditionValues values,

@@ -22,6 +22,9 @@ import java.util.function.Function;
 
 /** Implements the IAM actions on users and their access keys. */
 final class IamUsers {
+    /** The quota that IAM's clients expect. The admin API allows more. */
+    private static final int KEYS_PER_USER_MAX = 2;
+
     private IamUsers() {}
 
     static void addTo(IamOperations operations) {
@@ -103,6 +106,11 @@ final class IamUsers {
 
     private static void createKey(IamCall call, XmlWriter out) {
         UserRow user = call.userOrCaller();
+        if (user.keys().size() >= KEYS_PER_USER_MAX) {
+            throw IamError.LIMIT_EXCEEDED.failure(
+                    "Cannot exceed quota for AccessKeysPerUser: %d. 'cyxcloud user key create' allows more."
+                            .formatted(KEYS_PER_USER_MAX));
+        }
         AccessKeyPair pair = AccessKeyPair.generate();
         var _ =
                 call.execute(

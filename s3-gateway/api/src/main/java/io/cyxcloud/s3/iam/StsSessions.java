@@ -58,7 +58,7 @@ final class StsSessions {
                 out,
                 caller.ownerId(),
                 new Session("", "", Session.sourceOf(caller), call.nowMs()),
-                call.nowMs() + seconds * MS_PER_S,
+                endMs(call, seconds),
                 "");
     }
 
@@ -84,9 +84,14 @@ final class StsSessions {
                                 ? Session.sourceOf(caller)
                                 : callerSession.sourceKey(),
                         call.nowMs()),
-                call.nowMs() + roleSeconds(call.form(), secondsMax) * MS_PER_S,
+                endMs(call, roleSeconds(call.form(), secondsMax)),
                 request.policy());
         request.write(out, role.id());
+    }
+
+    /** A session ends with its key at the latest. */
+    private static long endMs(IamCall call, int seconds) {
+        return Math.min(call.nowMs() + seconds * MS_PER_S, call.keyExpiresMs());
     }
 
     private static boolean trusts(EntityRow role, IamCall call) {

@@ -9,8 +9,10 @@ import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.auth.core.Session;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
+import io.cyxcloud.s3.policy.core.Statement;
 import io.cyxcloud.s3.protocol.core.Owner;
 import io.cyxcloud.s3.protocol.core.S3Error;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -45,11 +47,7 @@ public final class UserCredentials implements Credentials {
         if (accessKey.equals(root.accessKey())) {
             return Optional.of(root);
         }
-        AccessKeys known = users;
-        if (known == null) {
-            throw S3Error.SERVICE_UNAVAILABLE.failure(
-                    "The gateway has not read all access keys yet. Please try again.");
-        }
+        AccessKeys known = requireUsers();
         return known.active(accessKey)
                 .map(key ->
                         Credential.user(
@@ -62,7 +60,34 @@ public final class UserCredentials implements Credentials {
                                 .with(known.labels(Entity.user(key.userName()))));
     }
 
-    /** A temporary key is valid only while its source access key and its role, if any, exist. */
+    private AccessKeys requireUsers() {
+        AccessKeys known = users;
+        if (known == null) {
+            throw S3Error.SERVICE_UNAVAILABLE.failure(
+                    "The gateway has not read all access keys yet. Please try again.");
+        }
+        return known;
+    }
+
+    /** A key that was revoked since its lookup counts as expired. */
+    @Override
+    public long expiresMs(Credential credential) {
+        Session session = credential.session();
+        String accessKey = session == null ? credential.accessKey() : session.sourceId();
+        if (accessKey.isEmpty() || accessKey.equals(root.accessKey())) {
+            return Long.MAX_VALUE;
+        }
+        return requireUsers()
+                .active(accessKey)
+                .map(key -> key.limits().expiresMs())
+                .map(expiresMs -> expiresMs == 0 ? Long.MAX_VALUE : expiresMs)
+                .orElse(0L);
+    }
+
+    /**
+     * A temporary key is valid only while its source access key and its role, if any, are. It keeps
+     * the restrictions of the source key.
+     */
     @Override
     public Credential temporary(String accessKey, String token, long nowMs) {
         SessionToken known = tokens.decrypt(accessKey, token);
@@ -70,6 +95,7 @@ public final class UserCredentials implements Credentials {
             throw S3Error.EXPIRED_TOKEN.failure();
         }
         Session session = known.session();
+        List<List<Statement>> restrictions = List.of();
         if (session.hasSource()) {
             Credential source =
                     find(session.sourceId())
@@ -78,6 +104,10 @@ public final class UserCredentials implements Credentials {
             if (!session.hasRole() && !source.ownerId().equals(known.ownerId())) {
                 throw S3Error.INVALID_TOKEN.failure(); // the source key now belongs to another user
             }
+            if (nowMs >= expiresMs(source)) {
+                throw S3Error.EXPIRED_TOKEN.failure();
+            }
+            restrictions = source.policies().restrictions();
             if (!session.hasRole()) {
                 return source.temporary(accessKey, known.secret(), session);
             }
@@ -99,7 +129,8 @@ public final class UserCredentials implements Credentials {
                 (read == null
                                 ? Optional.<IdentityPolicies>empty()
                                 : read.role(session.role(), known.ownerId()))
-                        .orElseThrow(S3Error.INVALID_TOKEN::failure);
+                        .orElseThrow(S3Error.INVALID_TOKEN::failure)
+                        .restrictedBy(restrictions);
         return Credential.role(
                         accessKey,
                         known.secret(),

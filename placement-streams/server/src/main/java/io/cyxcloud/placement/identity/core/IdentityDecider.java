@@ -82,10 +82,10 @@ public final class IdentityDecider {
                     IdentityRejection.ENTITY_ALREADY_EXISTS,
                     "user " + create.name() + " already exists");
         }
-        if (state.userCount() >= IdentityLimits.USERS_MAX) {
+        if (state.count() >= IdentityLimits.USERS_MAX) {
             return rejected(
                     IdentityRejection.LIMIT_EXCEEDED,
-                    "there are already " + state.userCount() + " users");
+                    "there are already " + state.count() + " users");
         }
         return accepted(
                 null,
@@ -148,6 +148,12 @@ public final class IdentityDecider {
                     "an encrypted secret must not exceed %d bytes"
                             .formatted(IdentityLimits.SECRET_BYTES_MAX));
         }
+        if (create.limits().policy().length() > IdentityLimits.KEY_POLICY_CHARS_MAX) {
+            return rejected(
+                    IdentityRejection.INVALID_INPUT,
+                    "the policy of an access key must not exceed %d characters"
+                            .formatted(IdentityLimits.KEY_POLICY_CHARS_MAX));
+        }
         if (user == null) {
             return noSuchUser(create.user());
         }
@@ -162,6 +168,11 @@ public final class IdentityDecider {
                     "user %s already has %d access keys"
                             .formatted(user.name(), user.keys().size()));
         }
+        if (state.count() >= IdentityLimits.KEYS_MAX) {
+            return rejected(
+                    IdentityRejection.LIMIT_EXCEEDED,
+                    "there are already " + state.count() + " access keys");
+        }
         return accepted(
                 user,
                 new AccessKeyCreated(
@@ -170,6 +181,8 @@ public final class IdentityDecider {
                         user.ownerId(),
                         create.accessKey(),
                         create.secret(),
+                        create.status(),
+                        create.limits(),
                         create.atMs()));
     }
 

@@ -1,7 +1,6 @@
 package io.cyxcloud.placement.identity.core;
 
 import io.cyxcloud.events.identity.AccessKeyRow;
-import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
@@ -55,7 +54,11 @@ public final class IdentityFold {
                 List<AccessKeyRow> keys = new ArrayList<>(user.keys());
                 keys.add(
                         new AccessKeyRow(
-                                created.accessKey(), AccessKeyStatus.ACTIVE, created.atMs()));
+                                created.accessKey(),
+                                created.status(),
+                                created.atMs(),
+                                created.limits().expiresMs(),
+                                !created.limits().policy().isEmpty()));
                 yield Optional.of(with(user, keys));
             }
             case AccessKeyStatusChanged changed -> {
@@ -79,9 +82,7 @@ public final class IdentityFold {
     }
 
     private static AccessKeyRow changed(AccessKeyRow key, AccessKeyStatusChanged event) {
-        return key.accessKey().equals(event.accessKey())
-                ? new AccessKeyRow(key.accessKey(), event.status(), key.createdMs())
-                : key;
+        return key.accessKey().equals(event.accessKey()) ? key.withStatus(event.status()) : key;
     }
 
     private static UserRow requireUser(@Nullable UserRow row, IdentityEvent.ForUser event) {

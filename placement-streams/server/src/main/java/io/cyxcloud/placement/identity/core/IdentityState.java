@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param previousReply the original reply if the command is a retry, otherwise null
  * @param user the user that the command addresses, or the owner of the access key that it addresses
  * @param accessKeyTaken whether the access key to create already exists
- * @param userCount the number of users; set only for a command that creates a user
+ * @param count the number of users or of access keys; set only for a command that creates one
  * @param hasPolicies whether the user has policies or group memberships; set only for a command
  *     that deletes the user
  */
@@ -18,5 +18,5 @@ public record IdentityState(
         @Nullable IdentityReply previousReply,
         @Nullable UserRow user,
         boolean accessKeyTaken,
-        int userCount,
+        int count,
         boolean hasPolicies) {}

@@ -122,7 +122,7 @@ class EntityDeciderTest {
         assertRejected(IdentityRejection.INVALID_INPUT, create(ALICE, ""));
         assertRejected(IdentityRejection.INVALID_INPUT, create(STAFF, "{}"));
         assertRejected(IdentityRejection.INVALID_INPUT, create(READERS, ""));
-        assertRejected(IdentityRejection.INVALID_INPUT, create(READERS, "x".repeat(6_145)));
+        assertRejected(IdentityRejection.INVALID_INPUT, create(READERS, "x".repeat(20_481)));
         for (EntityKind kind : List.of(EntityKind.GROUP, EntityKind.ROLE, EntityKind.POLICY)) {
             count = kind.countMax();
             String document = kind.documentCharsMax() == 0 ? "" : "{}";

@@ -24,6 +24,7 @@ import io.cyxcloud.events.identity.IdentityRejection;
 import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.IdentityReply.IdentityDone;
 import io.cyxcloud.events.identity.IdentityReply.IdentityRejected;
+import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.Quota;
@@ -47,14 +48,14 @@ class IdentityDeciderTest {
     private @Nullable UserRow user;
     private @Nullable IdentityReply previousReply;
     private boolean accessKeyTaken;
-    private int userCount;
+    private int count;
     private boolean hasPolicies;
 
     private IdentityReply when(IdentityCommand.ForUser command) {
         Decision<IdentityEvent, IdentityReply> decision =
                 IdentityDecider.decide(
                         new IdentityState(
-                                previousReply, user, accessKeyTaken, userCount, hasPolicies),
+                                previousReply, user, accessKeyTaken, count, hasPolicies),
                         command);
         for (IdentityEvent event : decision.events()) {
             user = IdentityFold.apply(user, (IdentityEvent.ForUser) event).orElse(null);
@@ -133,9 +134,9 @@ class IdentityDeciderTest {
 
     @Test
     void limitsUserCount() {
-        userCount = IdentityLimits.USERS_MAX;
+        count = IdentityLimits.USERS_MAX;
         assertRejected(when(create("alice")), IdentityRejection.LIMIT_EXCEEDED);
-        userCount--;
+        count--;
         assertThat(when(create("alice"))).isInstanceOf(IdentityDone.class);
     }
 
@@ -148,11 +149,19 @@ class IdentityDeciderTest {
                         "Alice A.",
                         OWNER,
                         100,
-                        List.of(new AccessKeyRow(KEY, AccessKeyStatus.ACTIVE, 200)));
+                        List.of(new AccessKeyRow(KEY, AccessKeyStatus.ACTIVE, 200, 0, false)));
         assertThat(when(createKey(KEY))).isEqualTo(new IdentityDone(alice));
         assertThat(events.getLast())
                 .isEqualTo(
-                        new AccessKeyCreated(Given.command(2), "alice", OWNER, KEY, SECRET, 200));
+                        new AccessKeyCreated(
+                                Given.command(2),
+                                "alice",
+                                OWNER,
+                                KEY,
+                                SECRET,
+                                AccessKeyStatus.ACTIVE,
+                                KeyLimits.NONE,
+                                200));
         assertThat(alice.toString()).doesNotContain("c0ffee");
     }
 
@@ -169,11 +178,43 @@ class IdentityDeciderTest {
     }
 
     @Test
-    void limitsUserToTwoKeysRegardlessOfStatus() {
+    void aKeyKeepsItsLimitsWhenItsStatusChanges() {
+        var _ = when(create("alice"));
+        String tooLong = "x".repeat(IdentityLimits.KEY_POLICY_CHARS_MAX + 1);
+        assertRejected(when(createInactive(tooLong)), IdentityRejection.INVALID_INPUT);
+        AccessKeyRow key = new AccessKeyRow(KEY, AccessKeyStatus.INACTIVE, 200, 900, true);
+        assertThat(((IdentityDone) when(createInactive("{}"))).user().keys()).containsExactly(key);
+        assertThat(((IdentityDone) when(set(AccessKeyStatus.ACTIVE))).user().keys())
+                .containsExactly(new AccessKeyRow(KEY, AccessKeyStatus.ACTIVE, 200, 900, true));
+        assertThat(EventBudget.INITIAL.plus(events).usedBytes()).isEqualTo(3 * 1_024 + 2);
+    }
+
+    private static CreateAccessKey createInactive(String policy) {
+        return new CreateAccessKey(
+                Given.command(2),
+                "alice",
+                KEY,
+                SECRET,
+                AccessKeyStatus.INACTIVE,
+                new KeyLimits(policy, 900),
+                200);
+    }
+
+    @Test
+    void limitsTheKeysOfTheCluster() {
+        var _ = when(create("alice"));
+        count = IdentityLimits.KEYS_MAX;
+        assertRejected(when(createKey(KEY)), IdentityRejection.LIMIT_EXCEEDED);
+    }
+
+    @Test
+    void limitsTheKeysOfAUserRegardlessOfStatus() {
         var _ = when(create("alice"));
         var _ = when(createKey(KEY));
         var _ = when(set(AccessKeyStatus.INACTIVE));
-        var _ = when(createKey("CYXKEYAAAAAAAAAAAAA2"));
+        for (int i = 1; i < IdentityLimits.KEYS_PER_USER_MAX; i++) {
+            assertThat(when(createKey("key" + i))).isInstanceOf(IdentityDone.class);
+        }
         assertRejected(when(createKey("CYXKEYAAAAAAAAAAAAA3")), IdentityRejection.LIMIT_EXCEEDED);
         var _ = when(new DeleteAccessKey(Given.command(4), KEY, 400));
         assertThat(when(createKey("CYXKEYAAAAAAAAAAAAA3"))).isInstanceOf(IdentityDone.class);
@@ -195,7 +236,8 @@ class IdentityDeciderTest {
                 .satisfies(row ->
                         assertThat(row.keys())
                                 .containsExactly(
-                                        new AccessKeyRow(KEY, AccessKeyStatus.INACTIVE, 200)));
+                                        new AccessKeyRow(
+                                                KEY, AccessKeyStatus.INACTIVE, 200, 0, false)));
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
 import io.cyxcloud.events.identity.IdentityLimits;
+import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
@@ -35,7 +36,8 @@ public final class AccessKeys {
             EncryptedSecret secret,
             String ownerId,
             String userName,
-            AccessKeyStatus status) {}
+            AccessKeyStatus status,
+            KeyLimits limits) {}
 
     private final Map<String, StoredKey> keys = new ConcurrentHashMap<>();
     private final Map<String, String> displayNames = new ConcurrentHashMap<>();
@@ -69,7 +71,8 @@ public final class AccessKeys {
                                 created.secret(),
                                 created.ownerId(),
                                 created.user(),
-                                AccessKeyStatus.ACTIVE));
+                                created.status(),
+                                created.limits()));
             }
             case AccessKeyStatusChanged changed -> {
                 StoredKey stored = keys.get(changed.accessKey());
@@ -93,15 +96,15 @@ public final class AccessKeys {
         return List.copyOf(keys.values());
     }
 
-    /** Returns the key if it exists and is active. */
+    /** Returns the key if it exists and is active. It may have expired. */
     public Optional<StoredKey> active(String accessKey) {
         return Optional.ofNullable(keys.get(accessKey))
                 .filter(key -> key.status() == AccessKeyStatus.ACTIVE);
     }
 
-    /** Returns the policies of the key's user and of that user's groups. */
+    /** Returns the policies of the key's user and of its groups, restricted by the key's limits. */
     public IdentityPolicies policies(StoredKey key) {
-        return entities.ofUser(key.userName());
+        return entities.ofUser(key.userName()).restrictedBy(entities.ofKey(key.limits()));
     }
 
     /** Returns the policies of a role, or empty if no role has this name and id. */
@@ -133,7 +136,8 @@ public final class AccessKeys {
         if (key == null) {
             throw new IllegalStateException("unknown access key");
         }
-        return new StoredKey(key.accessKey(), key.secret(), key.ownerId(), key.userName(), status);
+        return new StoredKey(
+                key.accessKey(), key.secret(), key.ownerId(), key.userName(), status, key.limits());
     }
 
     private static StoredKey rewrapped(StoredKey key, WrappedKey dataKey) {
@@ -143,7 +147,8 @@ public final class AccessKeys {
                         new EncryptedSecret(dataKey, key.secret().ciphertext()),
                         key.ownerId(),
                         key.userName(),
-                        key.status())
+                        key.status(),
+                        key.limits())
                 : key;
     }
 

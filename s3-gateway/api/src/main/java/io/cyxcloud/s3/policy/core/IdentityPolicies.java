@@ -2,24 +2,25 @@ package io.cyxcloud.s3.policy.core;
 
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * The combined policies of a user or role: inline, attached, and inherited from groups.
  *
- * @param sessionPolicy the session policy, or null. Anything that it does not allow is denied
+ * @param restrictions the policies of the access key and of the session. Anything that one of them
+ *     does not allow is denied
  * @param restrictsBucketCreation whether creating a bucket is denied unless a statement allows it.
  *     A Deny in a read-only document would also restrict an administrator in a read-only group
  */
 public record IdentityPolicies(
         List<Statement> statements,
-        @Nullable List<Statement> sessionPolicy,
+        List<List<Statement>> restrictions,
         boolean restrictsBucketCreation) {
-    public static final IdentityPolicies NONE = new IdentityPolicies(List.of(), null, false);
+    public static final IdentityPolicies NONE = new IdentityPolicies(List.of(), List.of(), false);
 
     public IdentityPolicies {
         statements = List.copyOf(statements);
-        sessionPolicy = sessionPolicy == null ? null : List.copyOf(sessionPolicy);
+        restrictions = List.copyOf(restrictions);
     }
 
     /**
@@ -28,8 +29,18 @@ public record IdentityPolicies(
      * @param document the session policy, as returned by {@link #check}
      */
     public IdentityPolicies withSessionPolicy(String document) {
+        return restrictedBy(List.of(IdentityPolicyParser.parse(document)));
+    }
+
+    /** Returns these policies with further restrictions. */
+    public IdentityPolicies restrictedBy(List<List<Statement>> more) {
+        if (more.isEmpty()) {
+            return this;
+        }
         return new IdentityPolicies(
-                statements, IdentityPolicyParser.parse(document), restrictsBucketCreation);
+                statements,
+                Stream.concat(restrictions.stream(), more.stream()).toList(),
+                restrictsBucketCreation);
     }
 
     /**
@@ -63,9 +74,10 @@ public record IdentityPolicies(
      * @param action the action in lower case, such as {@code iam:createuser}
      */
     public Verdict evaluate(String action, String resource, ConditionValues values) {
-        if (sessionPolicy != null
-                && evaluate(sessionPolicy, action, resource, values) != Verdict.ALLOWED) {
-            return Verdict.DENIED;
+        for (List<Statement> restriction : restrictions) {
+            if (evaluate(restriction, action, resource, values) != Verdict.ALLOWED) {
+                return Verdict.DENIED;
+            }
         }
         Verdict verdict = evaluate(statements, action, resource, values);
         return verdict == Verdict.NO_MATCH

@@ -9,6 +9,7 @@ import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.EntityChanged;
 import io.cyxcloud.events.identity.IdentityEvent.EntityDeleted;
 import io.cyxcloud.events.identity.InlinePolicy;
+import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +83,12 @@ public final class IdentityPolicyStore {
      * bucket.
      */
     public IdentityPolicies ofFederated(List<String> names) {
-        return new IdentityPolicies(ofPolicies(names).statements(), null, true);
+        return new IdentityPolicies(ofPolicies(names).statements(), List.of(), true);
+    }
+
+    /** Returns the restrictions of an access key, which also bind its sessions. */
+    public List<List<Statement>> ofKey(KeyLimits limits) {
+        return KeyRestrictions.of(limits, parsed::get);
     }
 
     /** Collects an entity's inline, attached and group policies. */
@@ -106,7 +112,7 @@ public final class IdentityPolicyStore {
         managed.forEach(policy -> statements.addAll(parsed.get(policy.document())));
         return new IdentityPolicies(
                 statements,
-                null,
+                List.of(),
                 managed.stream().anyMatch(BuiltInPolicies::restrictsBucketCreation));
     }
 

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -147,8 +146,7 @@ public final class Sharing {
     private static Set<String> sampleKeys(
             BucketAccess access, Requester requester, ConditionValues values) {
         List<Statement> statements = new ArrayList<>(requester.policies().statements());
-        statements.addAll(
-                Objects.requireNonNullElse(requester.policies().sessionPolicy(), List.of()));
+        requester.policies().restrictions().forEach(statements::addAll);
         statements.addAll(access.policy() == null ? List.of() : access.policy().statements());
         Set<String> keys = new HashSet<>(Set.of("*"));
         statements.stream()

@@ -11,6 +11,7 @@ import io.cyxcloud.events.identity.IdentityEvent.AccessKeyStatusChanged;
 import io.cyxcloud.events.identity.IdentityEvent.SecretRewrapped;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
+import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.WrappedKey;
@@ -30,7 +31,7 @@ class AccessKeysTest {
     @BeforeEach
     void aliceHasAKey() {
         keys.apply(new UserCreated(COMMAND, "alice", "Alice A.", "owner-1", 1));
-        keys.apply(new AccessKeyCreated(COMMAND, "alice", "owner-1", "KEY1", SECRET, 2));
+        keys.apply(created("alice", "owner-1"));
     }
 
     private void set(String accessKey, AccessKeyStatus status) {
@@ -42,7 +43,12 @@ class AccessKeysTest {
         assertThat(keys.active("KEY1"))
                 .contains(
                         new AccessKeys.StoredKey(
-                                "KEY1", SECRET, "owner-1", "alice", AccessKeyStatus.ACTIVE));
+                                "KEY1",
+                                SECRET,
+                                "owner-1",
+                                "alice",
+                                AccessKeyStatus.ACTIVE,
+                                KeyLimits.NONE));
         set("KEY1", AccessKeyStatus.INACTIVE);
         assertThat(keys.active("KEY1")).isEmpty();
         set("KEY1", AccessKeyStatus.ACTIVE);
@@ -77,7 +83,12 @@ class AccessKeysTest {
                 .isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() ->
                         keys.apply(
-                                new AccessKeyCreated(COMMAND, "bob", "owner-2", "KEY1", SECRET, 2)))
+                                created("bob", "owner-2")))
                 .isInstanceOf(IllegalStateException.class);
+    }
+
+    private static AccessKeyCreated created(String user, String ownerId) {
+        return new AccessKeyCreated(
+                COMMAND, user, ownerId, "KEY1", SECRET, AccessKeyStatus.ACTIVE, KeyLimits.NONE, 2);
     }
 }

@@ -1,0 +1,132 @@
+package io.cyxcloud.s3.identity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.events.identity.AccessKeyStatus;
+import io.cyxcloud.events.identity.Entity;
+import io.cyxcloud.events.identity.EntityRow;
+import io.cyxcloud.events.identity.IdentityEvent;
+import io.cyxcloud.events.identity.KeyLimits;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.SecretCipher;
+import io.cyxcloud.s3.auth.core.AccessKeys;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.Session;
+import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that the policy and the expiry of a key bind it, and every session that it creates. */
+class AccessKeyLimitsTest {
+    private static final Credential ROOT = Credential.root("ROOTKEY", "secret", "root-id", "root");
+    private static final CommandId COMMAND = new CommandId(new UUID(0, 1));
+    private static final long EXPIRES_MS = 1_000;
+    private static final String ALL =
+            """
+            {"Statement": {"Effect": "Allow", "Action": ["*", "admin:*", "cyx:*"], "Resource": "*"}}
+            """;
+
+    private final AccessKeys keys = new AccessKeys();
+    @TempDir private Path directory;
+    private SecretCipher secrets;
+    private UserCredentials credentials;
+
+    @BeforeEach
+    void open() throws IOException {
+        secrets = new SecretCipher(FileKeyProvider.open(directory.resolve("kek")));
+        credentials = new UserCredentials(ROOT, secrets);
+        credentials.setUsers(keys);
+        keys.apply(
+                new IdentityEvent.EntityChanged(
+                        COMMAND, EntityRow.of(Entity.role("role"), "role-id", "", "", 0), 0));
+    }
+
+    /** Returns the credential of a long-term key, or of its session of the given kind. */
+    private Credential credential(String kind, KeyLimits limits, long nowMs) {
+        String accessKey = "key" + keys.all().size();
+        keys.apply(
+                new IdentityEvent.AccessKeyCreated(
+                        COMMAND,
+                        "bob",
+                        "bob-id",
+                        accessKey,
+                        secrets.encrypt(accessKey, "secret"),
+                        AccessKeyStatus.ACTIVE,
+                        limits,
+                        0));
+        if (kind.equals("key")) {
+            return credentials.require(accessKey, null, nowMs);
+        }
+        boolean isRole = kind.equals("role");
+        String source = Session.sourceOf(credentials.require(accessKey, null, 0));
+        SessionToken token =
+                new SessionToken(
+                        "s",
+                        isRole ? "role-id" : "bob-id",
+                        new Session(isRole ? "role" : "", "name", source, 0),
+                        Long.MAX_VALUE,
+                        isRole ? ALL : "");
+        return credentials.require("TEMP", new SessionTokens(secrets).encrypt("TEMP", token), nowMs);
+    }
+
+    private static Verdict verdict(Credential credential, String action) {
+        return credential.policies().evaluate(action, "arn:aws:s3:::b/k", (_, _) -> null);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"key", "session", "role"})
+    void thePolicyDeniesWhatItDoesNotAllowAndGrantsNothing(String kind) {
+        Credential reader = credential(kind, new KeyLimits(ALL.replace("[\"*", "[\"s3:Get*"), 0), 0);
+        assertThat(verdict(reader, "s3:getobject")).isEqualTo(Verdict.NO_MATCH);
+        assertThat(verdict(reader, "s3:putobject")).isEqualTo(Verdict.DENIED);
+        assertThat(credentials.expiresMs(reader)).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"key", "session", "role"})
+    void nothingOutlivesTheKey(String kind) {
+        KeyLimits limits = new KeyLimits("", EXPIRES_MS);
+        assertThat(credentials.expiresMs(credential(kind, limits, EXPIRES_MS - 1)))
+                .isEqualTo(EXPIRES_MS);
+        assertThatThrownBy(() -> credential(kind, limits, EXPIRES_MS))
+                .hasMessageContaining("expired");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"key", "session", "role"})
+    void aLimitedKeyCannotObtainAnotherCredential(String kind) {
+        Credential unlimited = credential(kind, KeyLimits.NONE, 0);
+        Credential restricted = credential(kind, new KeyLimits(ALL, 0), 0);
+        Credential expiring = credential(kind, new KeyLimits("", EXPIRES_MS), 0);
+        for (String action :
+                "iam:createaccesskey iam:updateaccesskey admin:manageownkeys admin:createjointoken"
+                        .split(" ", -1)) {
+            assertThat(verdict(unlimited, action)).isEqualTo(Verdict.NO_MATCH);
+            assertThat(verdict(restricted, action)).isEqualTo(Verdict.DENIED);
+            assertThat(verdict(expiring, action)).isEqualTo(Verdict.DENIED);
+        }
+        for (String action : "admin:getstatus cyx:importobject sts:assumerole".split(" ", -1)) {
+            assertThat(verdict(expiring, action)).isEqualTo(Verdict.NO_MATCH);
+        }
+    }
+
+    @Test
+    void aKeyCannotAssumeARoleThatWouldChangeTheMeaningOfItsPolicy() {
+        String policy =
+                """
+                {"Statement": [{"Effect": "Allow", "Action": "*", "Resource": "*"},
+                  {"Effect": "Deny", "Action": "s3:*", "Resource": "*",
+                   "Condition": {"StringEquals": {"aws:UserName": "bob"}}}]}
+                """;
+        assertThat(verdict(credential("key", new KeyLimits(policy, 0), 0), "sts:assumerole"))
+                .isEqualTo(Verdict.DENIED);
+    }
+}
