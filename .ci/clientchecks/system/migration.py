@@ -374,20 +374,26 @@ class FromMinio(Migration):
         steps += [f"policy create old home {home}", "group add old team bob carol", "policy attach old home --user bob"]
         steps += ["policy attach old readonly --group team", "policy attach old consoleAdmin --user alice"]
         limited = f"--policy {reader}"
-        for parent, name, more in [("bob", "app", ""), ("alice", "viewer", limited), (ROOT, "backup", ""), ("bob", "both", limited)]:
+        expiry = (datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days=30)).replace(microsecond=0)
+        accounts = [("bob", "app", ""), ("alice", "viewer", limited), (ROOT, "backup", ""), (ROOT, "audit", limited)]
+        accounts += [("bob", "both", f"{limited} --expiry {expiry:%Y-%m-%dT%H:%M:%SZ}"), ("bob", "off", "")]
+        for parent, name, more in accounts:
             steps.append(f"user svcacct add old {parent} --access-key {name} --secret-key {name}-secret {more}")
-        for step in [*steps, "user disable old carol", f"cluster iam export old --output {export}"]:
+        steps += ["user disable old carol", "user svcacct disable old off"]
+        for step in [*steps, f"cluster iam export old --output {export}"]:
             self.mc("admin", *step.split())
 
-        for _ in range(2):
-            output = self.cli("iam", export, "--root-user", ROOT, status=EXIT_PROBLEMS)
-            require_all(output, "6 accounts imported", "problem service-account/both")
-        for name in ("backup", "viewer", "app", "alice", "bob", "carol"):
+        require_all(self.cli("iam", export, "--root-user", ROOT), "9 accounts imported")
+        for name in ("backup", "audit", "viewer", "app", "both", "off", "alice", "bob", "carol"):
             expected = self.permissions(self.source, name)
-            require_equal(any(expected), name != "carol")
+            require_equal(any(expected), name not in ("carol", "off"))
             eventually(lambda: require_equal((name, self.permissions(self.target, name)), (name, expected)))
-        with raises(self.new.exceptions.ClientError):
-            self.target.client("both", "both-secret").list_buckets()
+        expiries = {key["accessKey"]: key["expiresMs"] for key in self.target.admin("access-keys?name=bob")["keys"]}
+        require_equal(expiries, {"bob": 0, "app": 0, "off": 0, "both": int(expiry.timestamp()) * 1000})
+
+        self.target.admin("access-keys/delete", accessKey="app")
+        output = self.cli("iam", export, "--root-user", ROOT, status=EXIT_PROBLEMS)
+        require_all(output, "8 accounts imported", "problem key/app")  # A second run does not undo a revocation.
 
     def permissions(self, store, name):
         s3 = store.client(name, f"{name}-secret")

@@ -13,10 +13,11 @@ import json
 import os
 import random
 import re
+import urllib.parse
 import zipfile
 from concurrent.futures import ThreadPoolExecutor
 
-from clientchecks.harness import LONG, require
+from clientchecks.harness import LONG, require, write
 from clientchecks.system.stores import ROOT, SECRET, eventually
 
 USERS, PUBLIC_BUCKETS, REQUESTS_PER_CALLER = (120, 8, 45) if LONG else (12, 1, 22)
@@ -24,7 +25,7 @@ DECISIONS_MIN = 5000 if LONG else 300
 BUCKETS = ["pol-a", "pol-logs"]
 ARN = "arn:aws:s3:::"
 HOME = "home"  # stands for the caller's name in a key
-TAGS = {"k": "team=red", "dir/k": "team=blue", "dir/": "", "x-logs": "", f"{HOME}/k": "team=red"}
+TAGS = {"k": "team=red", "dir/k": "team=blue", "dir/": "", "x-logs": "", f"{HOME}/k": "team=red", "%C3%A9": ""}
 TAG_SET = "<Tagging><TagSet><Tag><Key>team</Key><Value>red</Value></Tag></TagSet></Tagging>"
 
 OBJECT_ACTIONS = """* Get* Put* *Object *Object* *Tagging GetObject* GetObjectVersion* DeleteObject* GetObject GetObject
@@ -35,8 +36,8 @@ BUCKET_ACTIONS = """ListBucket ListBucket ListBucket* ListBucketVersions ListBuc
     PutBucket* *BucketPolicy GetBucketPolicy PutBucketPolicy GetBucketLocation PutBucketTagging PutBucketVersioning
     DeleteBucket *Configuration HeadBucket""".split()
 RESOURCES = """* * */* pol-* pol-*/* *-logs *-logs/* pol-? pol-a? pol-a* pol-*/dir/* B B B/ B/* B/* B/* B/dir/* B/dir
-    B/k B/? B/*k B/${aws:username}/* B/${aws:userid}/* B/${jwt:sub}/*""".split()
-PUBLIC_RESOURCES = "B* B/* B/* B/dir/* B/dir B/k B/*k".split()
+    B/k B/? B/?? B/*k B/${aws:username}/* B/${aws:userid}/* B/${jwt:sub}/*""".split()
+PUBLIC_RESOURCES = "B* B/* B/* B/dir/* B/dir B/k B/*k B/*? B/?*?".split()
 # MinIO accepts these with every action.
 GLOBAL_CONDITIONS = [
     ("IpAddress", "aws:SourceIp", "127.0.0.0/8"),
@@ -60,6 +61,7 @@ CONDITIONS = {
         ("StringLike", "s3:prefix", "dir/*"),
         ("StringNotLike", "s3:prefix", "${aws:username}/*"),
         ("StringEquals", "s3:prefix", ""),
+        ("StringLike", "s3:prefix", "??"),
         ("NumericNotEquals", "s3:max-keys", "7"),
     ],
     "GetObject": [
@@ -74,24 +76,26 @@ CONDITIONS = {
         ("ForAllValues:StringNotEquals", "s3:RequestObjectTagKeys", "team"),
         ("ForAnyValue:StringNotLike", "s3:RequestObjectTagKeys", "t*"),
         ("StringNotEquals", "s3:x-amz-storage-class", "STANDARD"),
+        ("StringEquals", "s3:x-amz-storage-class", "STANDARD"),
+        ("Null", "s3:x-amz-server-side-encryption", "true"),
     ],
+    "DeleteObject": [("StringEquals", "s3:versionid", ""), ("StringNotEquals", "s3:versionid", "")],
 }
 
-# actions: what the request needs here. skip_with: a condition for which the report states a general difference.
+# actions: what the request needs here.
 # equivalent: what MinIO is asked in place of an operation that it lacks; that must not be a right here either.
-Request = collections.namedtuple(
-    "Request", "line actions headers body skip_with equivalent", defaults=[{}, "", None, None]
-)
+Request = collections.namedtuple("Request", "line actions headers body equivalent", defaults=[{}, "", None])
 INVALID = "<a></b>"  # A body that changes nothing. If the request is authorized, it gets 400, or 500 from MinIO.
 SETTINGS = {"policy": "BucketPolicy", "tagging": "BucketTagging", "versioning": "BucketVersioning"}
 SETTINGS |= {"lifecycle": "LifecycleConfiguration", "notification": "BucketNotification", "acl": "BucketAcl"}
-TAG_CONDITION = "s3:(Existing|Request)ObjectTag"
+BATCH = "<Delete><Object><Key>KEY</Key><VersionId>VERSION</VersionId></Object></Delete>"
+COPY = {"x-amz-copy-source": "BUCKET/SOURCE"}
 COPY_ACTIONS = "CopyObject PutObject GetObject GetObjectTagging PutObjectTagging"
 BUCKET_REQUESTS = [
     Request("HEAD ", "ListBucket"),
     Request("DELETE ", "DeleteBucket"),
     *(Request(f"GET ?{query}", "ListBucket") for query in ("list-type=2", "prefix=dir%2F", "max-keys=5&prefix=")),
-    Request(f"GET ?prefix={HOME}%2F", "ListBucket"),
+    *(Request(f"GET ?prefix={prefix}", "ListBucket") for prefix in (f"{HOME}%2F", "%C3%A9")),
     *(Request(f"GET ?{query}versions=", "ListBucketVersions") for query in ("", "prefix=dir%2F&")),
     Request("GET ?uploads=", "ListBucketMultipartUploads"),
     Request("GET ?location=", "GetBucketLocation"),
@@ -112,11 +116,14 @@ OBJECT_REQUESTS = [
     Request("PUT ", "PutObject PutObjectTagging", {"x-amz-tagging": "team=red"}),
     Request("PUT ", "PutObject PutObjectTagging", {"x-amz-tagging": "team=blue&other=1"}),
     Request("PUT ", "PutObject PutObjectAcl", {"x-amz-acl": "private"}),
-    Request("PUT ", COPY_ACTIONS, {"x-amz-copy-source": "BUCKET/SOURCE"}, skip_with=TAG_CONDITION),
+    Request("PUT ", COPY_ACTIONS, COPY),
+    Request("PUT ", COPY_ACTIONS, COPY | {"x-amz-tagging-directive": "REPLACE", "x-amz-tagging": "team=red"}),
+    Request("POST ?delete=", "DeleteObjects DeleteObjectVersion", body=BATCH),
     Request("DELETE ", "DeleteObject"),
     Request("DELETE ?versionId=VERSION", "DeleteObjectVersion"),
     Request("POST ?uploads=", "CreateMultipartUpload PutObject PutObjectTagging", {"x-amz-tagging": "team=red"}),
-    Request("PUT ?partNumber=1&uploadId=UPLOAD", "PutObject", body="x", skip_with="storage-class"),
+    Request("PUT ?partNumber=1&uploadId=UPLOAD", "UploadPart PutObject", body="x"),
+    Request("PUT ?partNumber=1&uploadId=UPLOAD", "UploadPartCopy PutObject GetObject", COPY),
     Request("GET ?uploadId=UPLOAD", "ListMultipartUploadParts"),
     Request("DELETE ?uploadId=UPLOAD", "AbortMultipartUpload"),
     Request("GET ?acl=", "GetObjectAcl"),
@@ -131,9 +138,8 @@ for version, query in (("", ""), ("Version", "&versionId=VERSION")):
         Request(f"DELETE ?tagging={query}", f"DeleteObject{version}Tagging"),
         Request(
             f"GET ?attributes={query}",
-            f"GetObject{version} GetObject{version}Attributes",
+            f"GetObjectAttributes GetObject{version} GetObject{version}Attributes",
             {"x-amz-object-attributes": "ETag"},
-            skip_with=TAG_CONDITION,
         ),
     ]
 
@@ -227,8 +233,13 @@ class Side:
         if "UPLOAD" in query:
             query = query.replace("UPLOAD", self.upload(path))
         headers = {name: value.replace("BUCKET/SOURCE", f"{bucket}/source") for name, value in headers.items()}
-        allowed = self.send(caller.key, method, path + query, headers, request.body)[0].status != 403
-        if allowed and method in ("PUT", "DELETE"):
+        target, body = path + query, request.body
+        if body == BATCH:
+            name = urllib.parse.unquote(path.split("/", 2)[2])
+            target, body = f"/{bucket}{query}", body.replace("KEY", name).replace("VERSION", self.versions[path])
+        response, text = self.send(caller.key, method, target, headers, body)
+        allowed = response.status != 403 and "<Code>AccessDenied<" not in text
+        if allowed and (method in ("PUT", "DELETE") or request.body == BATCH):
             (self.uploads if "uploadId" in query else self.versions).pop(path, None)
         return allowed
 
@@ -271,8 +282,11 @@ class PolicyComparison:
         return public
 
     def create_users(self, public):
-        """Gives each user a policy. Every third also gets a group's, and every fourth a service account."""
-        assets, callers = collections.defaultdict(dict), []
+        """Gives each user a policy. Every third also gets a group's, and every fourth a service account.
+
+        Every second service account has its own policy.
+        """
+        assets, callers, own = collections.defaultdict(dict), [], {}
         for i in range(USERS):
             user, group, service = f"pol-user{i}", f"pol-group{i}", f"pol-service{i}"
             assets["users"][user] = {"secretKey": SECRET, "status": "enabled"}
@@ -287,8 +301,10 @@ class PolicyComparison:
             buckets = BUCKETS * 3 + [self.chance.choice(list(public))]
             callers.append(Caller(user, user, buckets, [f"policy/{one}" for one in holders], json.dumps(policies)))
             if i % 4 == 0:
-                subjects = [*callers[-1].subjects, f"service-account/{service}"]
-                callers.append(callers[-1]._replace(key=service, subjects=subjects))
+                subjects = [*callers[-1].subjects, f"service-account/{service}", f"user/{user}+services"]
+                own[service] = json.dumps(policy(self.chance)) if i % 8 == 0 else ""
+                text = callers[-1].text + own[service]
+                callers.append(callers[-1]._replace(key=service, subjects=subjects, text=text))
         path = self.source.directory + ".import.zip"
         with zipfile.ZipFile(path, "w") as archive:
             for name, content in assets.items():
@@ -297,6 +313,9 @@ class PolicyComparison:
         for caller in callers:
             if caller.key != caller.name:
                 keys = ["--access-key", caller.key, "--secret-key", SECRET]
+                if own[caller.key]:
+                    write(path + ".json", own[caller.key].encode())
+                    keys += ["--policy", path + ".json"]
                 self.migration.mc("admin", "user", "svcacct", "add", "old", caller.name, *keys)
         return callers
 
@@ -305,8 +324,7 @@ class PolicyComparison:
         for _ in range(REQUESTS_PER_CALLER):
             on_object = self.chance.random() < 0.65
             requests = OBJECT_REQUESTS if on_object else BUCKET_REQUESTS
-            usable = [one for one in requests if not (one.skip_with and re.search(one.skip_with, caller.text))]
-            request = self.chance.choice(usable)
+            request = self.chance.choice(requests)
             # MinIO has no versions of a key that ends with a slash.
             keys = [key for key in TAGS if key != "dir/" or "=" not in request.line]
             headers = request.headers | self.chance.choice([{}, {"Referer": "site"}])

@@ -144,6 +144,11 @@ public final class MigrateCommand {
                             description = "MinIO's root user, to import its service accounts.")
                     @Nullable String rootUser,
             @Option(
+                            names = "--missing-keys",
+                            description =
+                                    "Give the users of earlier runs the keys that they lack, even those that were deleted here.")
+                    boolean missingKeys,
+            @Option(
                             names = "--dry-run",
                             description = "List what would be imported, and what cannot be.")
                     boolean dryRun)
@@ -151,7 +156,7 @@ public final class MigrateCommand {
         try (AdminClient client = admin.open("migrate");
                 MigrationReport report = report(null)) {
             IdentityPlan plan = MinioExport.read(file, rootUser, report::add);
-            int count = new IdentityImport(client, dryRun, report::add).run(plan);
+            int count = new IdentityImport(client, dryRun, missingKeys, report::add).run(plan);
             report.print(
                     "%,d accounts %s".formatted(count, dryRun ? "can be imported" : "imported"));
             return report.exitCode();

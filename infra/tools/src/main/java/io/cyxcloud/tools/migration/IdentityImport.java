@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the identities of a plan through the admin API. It only adds, and a second run completes
- * an interrupted one. An account gets its key last, so it never works without its restrictions.
+ * an interrupted one. A user gets its keys last, so they never work without its restrictions.
  * Blocking; for one run.
  */
 public final class IdentityImport {
@@ -47,16 +47,28 @@ public final class IdentityImport {
 
     private final AdminClient client;
     private final boolean dryRun;
+    private final boolean addsMissingKeys;
     private final Consumer<MigrationFinding> report;
     private final Set<String> imported = new HashSet<>();
+    private int keyCount;
 
-    public IdentityImport(AdminClient client, boolean dryRun, Consumer<MigrationFinding> report) {
+    /**
+     * Prepares a run.
+     *
+     * @param addsMissingKeys whether the users of earlier runs get the keys that they lack
+     */
+    public IdentityImport(
+            AdminClient client,
+            boolean dryRun,
+            boolean addsMissingKeys,
+            Consumer<MigrationFinding> report) {
+        this.addsMissingKeys = addsMissingKeys;
         this.client = client;
         this.dryRun = dryRun;
         this.report = report;
     }
 
-    /** Returns the number of accounts that have their key, or would have in a dry run. */
+    /** Returns the number of the plan's keys that exist afterwards, or would in a dry run. */
     public int run(IdentityPlan plan) throws IOException, InterruptedException {
         Map<String, PolicyApi.Policy> policies =
                 client.call(PolicyApi.LIST, None.VALUE).policies().stream()
@@ -82,11 +94,15 @@ public final class IdentityImport {
                             importGroup(
                                     group.getKey(), group.getValue(), groups.get(group.getKey())));
         }
-        int countBefore = imported.size();
         for (IdentityPlan.Account account : plan.accounts()) {
             attempt("user", account.name(), () -> importAccount(account));
+            if (!imported.contains("user/" + account.name())) {
+                for (IdentityPlan.Key key : account.keys()) {
+                    attempt("key", key.accessKey(), () -> require("user", List.of(account.name())));
+                }
+            }
         }
-        return imported.size() - countBefore;
+        return keyCount;
     }
 
     private void importPolicy(String name, String document, PolicyApi.@Nullable Policy existing)
@@ -131,10 +147,6 @@ public final class IdentityImport {
         String name = account.name();
         require("policy", account.policies());
         require("group", account.groups());
-        IdentityLimits.accessKeyProblem(name)
-                .ifPresent(problem -> {
-                    throw AdminException.invalid(problem);
-                });
         for (String document : account.inline().values()) {
             validate(document);
         }
@@ -144,20 +156,16 @@ public final class IdentityImport {
         } else if (!existing.displayName().equals(name + DISPLAY_SUFFIX)) {
             throw AdminException.conflict("another user has this name");
         }
-        boolean hasKey = existing != null && !List.of().equals(existing.keys());
+        List<UserApi.Key> held = existing == null ? null : existing.keys();
+        Set<String> present =
+                held == null
+                        ? Set.of()
+                        : held.stream().map(UserApi.Key::accessKey).collect(Collectors.toSet());
         if (existing != null
                 && client.call(USERS.list(), new UserApi.Name(name)).policies().stream()
-                        .noneMatch(held -> held.policy().equals(PENDING))) {
-            if (!hasKey) {
-                throw AdminException.conflict(
-                        "it exists without a key, which may have been revoked. Delete the user to import it again");
-            }
-            report.accept(
-                    new MigrationFinding(
-                            MigrationFinding.Level.NOTE,
-                            "user",
-                            name,
-                            "it was imported earlier, and is not updated"));
+                        .noneMatch(policy -> policy.policy().equals(PENDING))) {
+            note("user", name, "it was imported earlier, and is not updated");
+            importKeys(account, present, addsMissingKeys);
             return;
         }
         change(USERS.put(), new PolicyApi.Inline(name, PENDING, DENY_ALL));
@@ -170,13 +178,52 @@ public final class IdentityImport {
         for (String group : account.groups()) {
             change(UserApi.ADD_MEMBER, new UserApi.Membership(group, name));
         }
-        if (!hasKey) {
-            change(UserApi.CREATE_KEY, new UserApi.NewKey(name, name, account.secret()));
-        }
-        if (!account.enabled()) {
-            change(UserApi.UPDATE_KEY, new UserApi.KeyChange(name, AccessKeyStatus.INACTIVE));
-        }
+        importKeys(account, present, true);
         change(USERS.delete(), new PolicyApi.Binding(name, PENDING));
+    }
+
+    private void importKeys(IdentityPlan.Account account, Set<String> present, boolean mayAdd)
+            throws IOException, InterruptedException {
+        for (IdentityPlan.Key key : account.keys()) {
+            Long expiresMs = key.expiresMs();
+            if (present.contains(key.accessKey())) {
+                keyCount++;
+            } else if (expiresMs != null && expiresMs <= System.currentTimeMillis()) {
+                note("key", key.accessKey(), "it has expired, so it is not imported");
+            } else {
+                attempt("key", key.accessKey(), () -> importKey(account.name(), key, mayAdd));
+            }
+        }
+    }
+
+    private void importKey(String user, IdentityPlan.Key key, boolean mayAdd)
+            throws IOException, InterruptedException {
+        IdentityLimits.accessKeyProblem(key.accessKey())
+                .ifPresent(problem -> {
+                    throw AdminException.invalid(problem);
+                });
+        String policy = key.policy();
+        if (policy != null) {
+            validate(policy);
+        }
+        if (!mayAdd) {
+            throw AdminException.conflict(
+                    "its user was imported earlier, so it may have been revoked here. To add it, use --missing-keys");
+        }
+        change(
+                UserApi.CREATE_KEY,
+                new UserApi.NewKey(
+                        user,
+                        key.accessKey(),
+                        key.secret(),
+                        policy,
+                        key.expiresMs(),
+                        key.enabled() ? AccessKeyStatus.ACTIVE : AccessKeyStatus.INACTIVE));
+        keyCount++;
+    }
+
+    private void note(String kind, String name, String text) {
+        report.accept(new MigrationFinding(MigrationFinding.Level.NOTE, kind, name, text));
     }
 
     private UserApi.@Nullable User findUser(String name) throws IOException, InterruptedException {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,20 +28,24 @@ import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the zip file of {@code mc admin cluster iam export}, as MinIO 2025-01-20 writes it. A user
- * here has at most two keys and no policy per key, so each service account becomes a user.
+ * Reads the zip file of {@code mc admin cluster iam export}, as MinIO 2025-01-20 writes it. A service
+ * account becomes an access key of its parent. The key always has a policy that allows only S3, so
+ * it cannot manage the parent's other keys or use rights that the parent gets outside S3.
  */
 public final class MinioExport {
     /** Keeps MinIO's {@code diagnostics} from hiding the built-in policy of that name. */
     private static final String POLICY_PREFIX = "minio";
 
-    /** For the policies of a single service account that are too long to be inline. */
-    private static final String OWN_POLICY_PREFIX = "minio.key";
+    /** Names the user that holds the service accounts of a parent that cannot hold them. */
+    private static final String HOLDER_SUFFIX = "+services";
+
+    /** For the policies of such a user. */
+    private static final String HOLDER_POLICY_PREFIX = "minio.key";
+
+    private static final String ALL_OF_S3 =
+            "{\"Statement\":{\"Effect\":\"Allow\",\"Action\":\"s3:*\",\"Resource\":\"*\"}}";
 
     private static final int ENTRY_BYTES_MAX = 16 << 20;
-
-    /** Leaves room for the inline policies that every service account gets. */
-    private static final int OWN_INLINE_CHARS_MAX = EntityKind.USER.inlineCharsMax() - 512;
 
     private final JsonNode users;
     private final JsonNode groups;
@@ -51,6 +56,12 @@ public final class MinioExport {
     private final Consumer<MigrationFinding> report;
     private final IdentityPlan plan =
             new IdentityPlan(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
+
+    /** MinIO's users that are in the plan, by name. */
+    private final Map<String, IdentityPlan.Account> parents = new HashMap<>();
+
+    /** The accounts that get service accounts, by the name of their parent in MinIO. */
+    private final Map<String, IdentityPlan.Account> holders = new HashMap<>();
 
     private MinioExport(ZipFile zip, @Nullable String rootUser, Consumer<MigrationFinding> report)
             throws IOException {
@@ -126,23 +137,8 @@ public final class MinioExport {
                         note("group", name, "it is disabled, so it is not imported");
                     }
                 });
-        each(
-                "user",
-                users,
-                (name, user) ->
-                        plan.accounts()
-                                .add(
-                                        new IdentityPlan.Account(
-                                                name,
-                                                user.path("secretKey").asText(),
-                                                isEnabled(user),
-                                                groupsOf(name),
-                                                managed(attached(userPolicies, name)),
-                                                Map.of())));
-        each(
-                "service-account",
-                serviceAccounts,
-                (name, account) -> plan.accounts().add(serviceAccount(name, account)));
+        each("user", users, this::addUser);
+        each("service-account", serviceAccounts, this::addServiceAccount);
         each("user", federated, (_, _) -> requireLocal(false));
         each("user", userPolicies, (name, _) -> requireLocal(users.has(name)));
         each("group", groupPolicies, (name, _) -> requireLocal(groups.has(name)));
@@ -156,71 +152,108 @@ public final class MinioExport {
         }
     }
 
-    private IdentityPlan.Account serviceAccount(String name, JsonNode account) {
+    private void addUser(String name, JsonNode user) {
+        List<String> memberships = groupsOf(name);
+        requireAtMost(IdentityLimits.GROUPS_PER_USER_MAX, memberships.size(), "groups");
+        IdentityPlan.Account account =
+                addAccount(name, memberships, managed(attached(userPolicies, name)), Map.of());
+        String secret = user.path("secretKey").asText();
+        account.keys().add(new IdentityPlan.Key(name, secret, isEnabled(user), null, null));
+        parents.put(name, account);
+    }
+
+    private IdentityPlan.Account addAccount(
+            String name, List<String> memberships, List<String> managed, Map<String, String> inline) {
+        var account =
+                new IdentityPlan.Account(name, memberships, managed, inline, new ArrayList<>());
+        plan.accounts().add(account);
+        return account;
+    }
+
+    private void addServiceAccount(String name, JsonNode account) {
         String parent = account.path("parent").asText();
-        boolean ofRoot = parent.equals(rootUser);
+        boolean ofRoot = parent.equals(rootUser) && !users.has(parent);
         if (!ofRoot && !users.has(parent)) {
             throw new IllegalArgumentException(
                     "its parent %1$s is not in the export. If that is MinIO's root, add --root-user %1$s"
                             .formatted(parent));
         }
-        List<String> inherited =
-                Stream.concat(
-                                attached(userPolicies, parent).stream(),
-                                groupsOf(parent).stream()
-                                        .flatMap(group -> attached(groupPolicies, group).stream()))
-                        .distinct()
-                        .toList();
-        MinioCaller caller = MinioCaller.serviceAccount(parent, ofRoot);
-        Map<String, String> inline = new TreeMap<>();
-        List<String> shared = new ArrayList<>();
-        List<JsonNode> unshared = new ArrayList<>();
-        JsonNode own = account.path("sessionPolicy");
-        if (!own.path("Statement").isEmpty()
-                || account.at("/claims/sa-policy").asText().equals("embedded-policy")) {
-            if (!ofRoot
-                    && !ServiceAccountPolicies.areUnrestricted(
-                            inherited.stream().map(policies::path).toList())) {
-                throw new IllegalArgumentException(
-                        "both it and its parent have restricting policies. Create it with 'cyxcloud user', and write one policy for it");
-            }
-            unshared.add(own);
-        } else if (ofRoot) {
-            inline.put("root", ServiceAccountPolicies.ALL_OF_S3);
-        } else {
-            for (String policyName : inherited) {
-                JsonNode policy = policies.path(policyName);
-                if (MinioPolicy.translate(policy, caller)
-                        .equals(MinioPolicy.translate(policy, MinioCaller.USER))) {
-                    shared.add(policyName);
-                } else {
-                    unshared.add(policy);
-                }
-            }
-        }
-        MinioPolicy translated = MinioPolicy.translate(unshared, caller);
-        translated.losses().forEach(loss -> note("service-account", name, loss));
-        Map<String, String> ownManaged = Map.of();
-        if (translated.document().length() > OWN_INLINE_CHARS_MAX) {
-            ownManaged = parts(OWN_POLICY_PREFIX, name, translated);
-        } else if (!translated.statements().isEmpty()) {
-            inline.put("own", translated.document());
-        }
-        List<String> managed =
-                attachable(Stream.concat(managed(shared).stream(), ownManaged.keySet().stream()));
-        plan.policies().putAll(ownManaged);
+        String policy = keyPolicy(name, account, MinioCaller.serviceAccount(parent, ofRoot));
         // MinIO writes the epoch for no expiry.
         Instant expiry = Instant.parse(account.path("expiration").asText(Instant.EPOCH.toString()));
-        inline.put(
-                "service-account",
-                ServiceAccountPolicies.limits(expiry.isAfter(Instant.EPOCH) ? expiry : null));
-        return new IdentityPlan.Account(
+        List<IdentityPlan.Key> keys =
+                holders.computeIfAbsent(parent, ofRoot ? this::addRoot : this::holder).keys();
+        requireAtMost(IdentityLimits.KEYS_PER_USER_MAX, keys.size() + 1, "keys of one user");
+        keys.add(
+                new IdentityPlan.Key(
+                        name,
+                        account.path("secretKey").asText(),
+                        isEnabled(account) && (ofRoot || isEnabled(users.path(parent))),
+                        policy,
+                        expiry.isAfter(Instant.EPOCH) ? expiry.toEpochMilli() : null));
+    }
+
+    private String keyPolicy(String name, JsonNode account, MinioCaller caller) {
+        JsonNode own = account.path("sessionPolicy");
+        if (own.path("Statement").isEmpty()
+                && !account.at("/claims/sa-policy").asText().equals("embedded-policy")) {
+            return ALL_OF_S3;
+        }
+        MinioPolicy translated = MinioPolicy.translate(own, caller);
+        translated.losses().forEach(loss -> note("service-account", name, loss));
+        String document = translated.withBucketListing().document();
+        requireAtMost(
+                IdentityLimits.KEY_POLICY_CHARS_MAX, document.length(), "characters of policy");
+        return document;
+    }
+
+    /** MinIO's root becomes a user without a key of its own. */
+    private IdentityPlan.Account addRoot(String name) {
+        note("user", name, "loses admin:*: the service accounts of MinIO's root get only S3");
+        return addAccount(name, List.of(), List.of(), Map.of("root", ALL_OF_S3));
+    }
+
+    /**
+     * Returns the user that gets a parent's service accounts. That is the parent, unless its
+     * policies treat service accounts differently, which no condition here can.
+     */
+    private IdentityPlan.Account holder(String parent) {
+        IdentityPlan.Account user = parents.get(parent);
+        if (user == null) {
+            throw new IllegalArgumentException("its parent " + parent + " was not imported");
+        }
+        List<JsonNode> inherited =
+                Stream.concat(
+                                attached(userPolicies, parent).stream(),
+                                user.groups().stream()
+                                        .flatMap(group -> attached(groupPolicies, group).stream()))
+                        .distinct()
+                        .map(policies::path)
+                        .toList();
+        if (inherited.stream().allMatch(MinioExport::treatsServiceAccountsAsUsers)) {
+            return user;
+        }
+        String name = parent + HOLDER_SUFFIX;
+        if (users.has(name)) {
+            throw new IllegalArgumentException("it needs the user name " + name + ", which is taken");
+        }
+        MinioPolicy translated =
+                MinioPolicy.translate(inherited, MinioCaller.serviceAccount(parent, false));
+        Map<String, String> parts = parts(HOLDER_POLICY_PREFIX, parent, translated);
+        List<String> managed = attachable(parts.keySet().stream());
+        plan.policies().putAll(parts);
+        note(
+                "user",
                 name,
-                account.path("secretKey").asText(),
-                isEnabled(account) && (ofRoot || isEnabled(users.path(parent))),
-                List.of(),
-                managed,
-                inline);
+                "it holds the service accounts of %s, whose policies test aws:principaltype"
+                        .formatted(parent));
+        translated.losses().forEach(loss -> note("user", name, loss));
+        return addAccount(name, List.of(), managed, Map.of());
+    }
+
+    private static boolean treatsServiceAccountsAsUsers(JsonNode policy) {
+        return MinioPolicy.translate(policy, MinioCaller.KEY_OF_USER)
+                .equals(MinioPolicy.translate(policy, MinioCaller.USER));
     }
 
     /** Returns the managed policies that hold a translation: minio-NAME, minio.2-NAME and so on. */
@@ -246,12 +279,15 @@ public final class MinioExport {
 
     private static List<String> attachable(Stream<String> names) {
         List<String> all = names.toList();
-        if (all.size() > IdentityLimits.ATTACHED_MAX) {
-            throw new IllegalArgumentException(
-                    "it needs %d policies here, and can have %d. Attach some to a group in MinIO"
-                            .formatted(all.size(), IdentityLimits.ATTACHED_MAX));
-        }
+        requireAtMost(IdentityLimits.ATTACHED_MAX, all.size(), "policies");
         return all;
+    }
+
+    private static void requireAtMost(int countMax, int count, String what) {
+        if (count > countMax) {
+            throw new IllegalArgumentException(
+                    "it needs %d %s here, and the limit is %d".formatted(count, what, countMax));
+        }
     }
 
     private List<String> groupsOf(String user) {

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 public record MinioCaller(@Nullable String name, String type, @Nullable String bucket) {
     public static final MinioCaller USER = new MinioCaller(null, "User", null);
 
+    /** A service account that is a key of its parent here, and so has the parent's name. */
+    public static final MinioCaller KEY_OF_USER = new MinioCaller(null, "AssumedRole", null);
+
     /** The keys that hold the user's name. In MinIO, a user's id is its name. */
     static final Pattern NAME_KEY = Pattern.compile("aws:username|aws:userid|ldap:username");
 
