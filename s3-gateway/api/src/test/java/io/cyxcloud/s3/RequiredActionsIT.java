@@ -16,7 +16,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -325,9 +324,9 @@ class RequiredActionsIT {
 
     private IdentityPolicies identity(String user, String statement) {
         var parsed =
-                IdentityPolicies.NONE.withSessionPolicy(document("", statement)).sessionPolicy();
+                IdentityPolicies.NONE.withSessionPolicy(document("", statement)).restrictions().getFirst();
         IdentityPolicies policies =
-                new IdentityPolicies(Objects.requireNonNull(parsed), null);
+                new IdentityPolicies(parsed, List.of());
         gateway.setPolicies(user, policies);
         return policies;
     }

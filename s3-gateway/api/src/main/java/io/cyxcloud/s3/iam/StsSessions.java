@@ -59,7 +59,7 @@ final class StsSessions {
                 out,
                 caller.ownerId(),
                 new Session("", "", Session.sourceOf(caller), call.nowMs()),
-                call.nowMs() + seconds * MS_PER_S,
+                endMs(call, seconds),
                 "");
     }
 
@@ -85,9 +85,14 @@ final class StsSessions {
                                 ? Session.sourceOf(caller)
                                 : callerSession.sourceKey(),
                         call.nowMs()),
-                call.nowMs() + roleSeconds(call.form(), secondsMax) * MS_PER_S,
+                endMs(call, roleSeconds(call.form(), secondsMax)),
                 request.policy());
         request.write(out, role.id(), call.account());
+    }
+
+    /** A session ends with its key at the latest. */
+    private static long endMs(IamCall call, int seconds) {
+        return Math.min(call.nowMs() + seconds * MS_PER_S, call.keyExpiresMs());
     }
 
     private static boolean trusts(EntityRow role, IamCall call) {

@@ -1,25 +1,25 @@
 package io.cyxcloud.s3.policy.core;
 
+import java.util.Locale;
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import java.util.List;
-import java.util.Locale;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * The combined policies of a user or role: inline, attached, and inherited from groups.
  *
- * @param sessionPolicy the session policy, or null. Anything that it does not allow is denied
+ * @param restrictions the policies of the access key and of the session. Anything that one of them
+ *     does not allow is denied
  */
-public record IdentityPolicies(
-        List<Statement> statements, @Nullable List<Statement> sessionPolicy) {
-    public static final IdentityPolicies NONE = new IdentityPolicies(List.of(), null);
+public record IdentityPolicies(List<Statement> statements, List<List<Statement>> restrictions) {
+    public static final IdentityPolicies NONE = new IdentityPolicies(List.of(), List.of());
 
     private static final String ALL_ACCOUNTS =
             AdminActions.ACCESS_ALL_ACCOUNTS.toLowerCase(Locale.ROOT);
 
     public IdentityPolicies {
         statements = List.copyOf(statements);
-        sessionPolicy = sessionPolicy == null ? null : List.copyOf(sessionPolicy);
+        restrictions = List.copyOf(restrictions);
     }
 
     /**
@@ -28,7 +28,17 @@ public record IdentityPolicies(
      * @param document the session policy, as returned by {@link #check}
      */
     public IdentityPolicies withSessionPolicy(String document) {
-        return new IdentityPolicies(statements, IdentityPolicyParser.parse(document));
+        return restrictedBy(List.of(IdentityPolicyParser.parse(document)));
+    }
+
+    /** Returns these policies with further restrictions. */
+    public IdentityPolicies restrictedBy(List<List<Statement>> more) {
+        if (more.isEmpty()) {
+            return this;
+        }
+        return new IdentityPolicies(
+                statements,
+                Stream.concat(restrictions.stream(), more.stream()).toList());
     }
 
     /**
@@ -62,9 +72,10 @@ public record IdentityPolicies(
      * @param action the action in lower case, such as {@code iam:createuser}
      */
     public Verdict evaluate(String action, String resource, ConditionValues values) {
-        if (sessionPolicy != null
-                && evaluate(sessionPolicy, action, resource, values) != Verdict.ALLOWED) {
-            return Verdict.DENIED;
+        for (List<Statement> restriction : restrictions) {
+            if (evaluate(restriction, action, resource, values) != Verdict.ALLOWED) {
+                return Verdict.DENIED;
+            }
         }
         return evaluate(statements, action, resource, values);
     }
@@ -72,7 +83,7 @@ public record IdentityPolicies(
     /**
      * Returns whether the Allow of a request also holds in another account's bucket. It must name
      * the bucket literally, unless {@link AdminActions#ACCESS_ALL_ACCOUNTS} is allowed too. A
-     * session policy need not repeat that action, but can deny it.
+     * restriction need not repeat that action, but can deny it.
      *
      * @param action the action in lower case
      */
@@ -80,9 +91,10 @@ public record IdentityPolicies(
         return statements.stream()
                         .anyMatch(one -> one.allow() && one.coversLiterally(action, resource, values))
                 || (evaluate(statements, ALL_ACCOUNTS, resource, values) == Verdict.ALLOWED
-                        && (sessionPolicy == null
-                                || evaluate(sessionPolicy, ALL_ACCOUNTS, resource, values)
-                                        != Verdict.DENIED));
+                        && restrictions.stream()
+                                .noneMatch(one ->
+                                        evaluate(one, ALL_ACCOUNTS, resource, values)
+                                                == Verdict.DENIED));
     }
 
     private static Verdict evaluate(

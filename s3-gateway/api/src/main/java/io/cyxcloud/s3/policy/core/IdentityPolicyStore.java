@@ -10,6 +10,7 @@ import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.EntityChanged;
 import io.cyxcloud.events.identity.IdentityEvent.EntityDeleted;
 import io.cyxcloud.events.identity.InlinePolicy;
+import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,6 +113,11 @@ public final class IdentityPolicyStore {
         return combine(List.of(), names);
     }
 
+    /** Returns the restrictions of an access key, which also bind its sessions. */
+    public List<List<Statement>> ofKey(KeyLimits limits) {
+        return KeyRestrictions.of(limits, parsed::get);
+    }
+
     /** Collects an entity's inline, attached and group policies. */
     private IdentityPolicies of(EntityRow entity) {
         List<InlinePolicy> inline = new ArrayList<>(entity.inline());
@@ -132,7 +138,7 @@ public final class IdentityPolicyStore {
         attached.stream()
                 .flatMap(name -> policy(name).stream())
                 .forEach(policy -> statements.addAll(parsed.get(policy.document())));
-        return new IdentityPolicies(statements, null);
+        return new IdentityPolicies(statements, List.of());
     }
 
     private Optional<EntityRow> policy(String name) {

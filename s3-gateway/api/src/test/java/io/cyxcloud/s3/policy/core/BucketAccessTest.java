@@ -196,8 +196,7 @@ class BucketAccessTest {
                 IdentityPolicyParser.parse(
                         "{'Version':'2012-10-17','Statement':{'Effect':'%s','Action':'s3:*','Resource':['%s']}}"
                                 .formatted(words[0], resources)
-                                .replace('\'', '"')),
-                null);
+                                .replace('\'', '"')), List.of());
     }
 
     /** Parses an effect, or Not for a Deny with NotPrincipal, and a principal. */
