@@ -91,7 +91,10 @@ class SmallClusterTest {
                 .until(() -> path.freeBytes() == MEMORY);
     }
 
-    /** Adds one disk per letter, on the machine of that name. A dash is a disk without a machine name. */
+    /**
+     * Adds one disk per letter, on the machine of that name. A dash is a disk without a machine
+     * name.
+     */
     private void layout(String machines, int k, int m) {
         for (int i = 0; i < machines.length(); i++) {
             char machine = machines.charAt(i);

@@ -44,7 +44,10 @@ public final class IdentityLimits {
 
     public static final int GROUPS_PER_USER_MAX = 100;
 
-    /** Maximum managed policies attached to one user, group or role. IAM allows 10, MinIO any number. */
+    /**
+     * Maximum managed policies attached to one user, group or role. IAM allows 10, MinIO any
+     * number.
+     */
     public static final int ATTACHED_MAX = 100;
 
     public static final int POLICY_NAME_CHARS_MAX = 128;

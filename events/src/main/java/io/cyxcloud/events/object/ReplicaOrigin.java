@@ -7,7 +7,8 @@ import io.cyxcloud.events.value.VersionName;
  *
  * @param sequence its position among the versions of the key
  * @param name its S3 version id
- * @param undeleted whether it is instead a deleted version of the same bucket, which is brought back
+ * @param undeleted whether it is instead a deleted version of the same bucket, which is brought
+ *     back
  */
 public record ReplicaOrigin(long sequence, VersionName name, boolean undeleted) {
     public ReplicaOrigin(long sequence, VersionName name) {

@@ -21,8 +21,8 @@ final class AlternateDisks {
     /**
      * Removes and returns the next disk that accepts shards, or null if there is none. Prefers one
      * whose rack and datacenter are below their limits. Exceeding those is no worse than dropping
-     * the shard, and rebalancing moves it later. A machine's limit is never exceeded, so that a write
-     * quorum is never on too few machines.
+     * the shard, and rebalancing moves it later. A machine's limit is never exceeded, so that a
+     * write quorum is never on too few machines.
      *
      * @param pushes the chunk's other shards, by index; null for a shard without a disk
      */

@@ -118,7 +118,8 @@ final class RepairTargets {
 
     /**
      * Counts an index on one of its disks, preferring an unoccupied disk in the emptiest datacenter
-     * and machine. A copy on a draining disk comes last: the copy that was made from it is not spare.
+     * and machine. A copy on a draining disk comes last: the copy that was made from it is not
+     * spare.
      */
     private void count(List<DiskInfo> disks) {
         disks.stream()

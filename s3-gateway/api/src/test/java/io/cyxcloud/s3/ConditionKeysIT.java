@@ -267,8 +267,7 @@ class ConditionKeysIT {
     private void identity(String condition) {
         String document = document("", deny("s3:CreateBucket", condition));
         var parsed = IdentityPolicies.NONE.withSessionPolicy(document).restrictions().getFirst();
-        gateway.setPolicies(
-                "bob", new IdentityPolicies(parsed, List.of()));
+        gateway.setPolicies("bob", new IdentityPolicies(parsed, List.of()));
     }
 
     private void put(Consumer<PutObjectRequest.Builder> members) {

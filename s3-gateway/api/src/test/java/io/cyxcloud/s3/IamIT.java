@@ -624,7 +624,8 @@ class IamIT {
                                 READS.replace("\"s3:Get*\"", "[\"s3:Get*\",\"sts:*\",\"iam:*\"]"),
                                 expiry.toEpochMilli()),
                         0));
-        AccessKey key = AccessKey.builder().accessKeyId("limited").secretAccessKey("secret").build();
+        AccessKey key =
+                AccessKey.builder().accessKeyId("limited").secretAccessKey("secret").build();
         try (S3Client hers = s3(alice);
                 S3Client limited = s3(key);
                 IamClient iam = iam("limited", "secret");

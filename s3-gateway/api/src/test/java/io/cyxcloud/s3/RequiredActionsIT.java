@@ -324,9 +324,11 @@ class RequiredActionsIT {
 
     private IdentityPolicies identity(String user, String statement) {
         var parsed =
-                IdentityPolicies.NONE.withSessionPolicy(document("", statement)).restrictions().getFirst();
-        IdentityPolicies policies =
-                new IdentityPolicies(parsed, List.of());
+                IdentityPolicies.NONE
+                        .withSessionPolicy(document("", statement))
+                        .restrictions()
+                        .getFirst();
+        IdentityPolicies policies = new IdentityPolicies(parsed, List.of());
         gateway.setPolicies(user, policies);
         return policies;
     }

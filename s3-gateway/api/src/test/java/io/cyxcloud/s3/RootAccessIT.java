@@ -4,10 +4,10 @@ import static io.cyxcloud.s3.LoopbackGateway.denied;
 import static io.cyxcloud.s3.LoopbackGateway.rejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.auth.RequestAuthorizer;
 import io.cyxcloud.s3.request.ReadThrough;
@@ -61,7 +61,10 @@ class RootAccessIT {
 
     private void copy(String from, String to) {
         root.copyObject(b ->
-                b.sourceBucket(BUCKET).sourceKey(from).destinationBucket(BUCKET).destinationKey(to));
+                b.sourceBucket(BUCKET)
+                        .sourceKey(from)
+                        .destinationBucket(BUCKET)
+                        .destinationKey(to));
     }
 
     @Test
@@ -76,11 +79,16 @@ class RootAccessIT {
         denied(() -> copy("free", "kept"));
         var kept = ObjectIdentifier.builder().key("kept").build();
         var free = ObjectIdentifier.builder().key("free").build();
-        assertThat(root.deleteObjects(b -> b.bucket(BUCKET).delete(d -> d.objects(kept, free))).errors())
+        assertThat(
+                        root.deleteObjects(b -> b.bucket(BUCKET).delete(d -> d.objects(kept, free)))
+                                .errors())
                 .extracting(S3Error::key)
                 .containsExactly("kept");
 
-        deny("s3:GetObject", "/*", ",'Condition':{'StringEquals':{'s3:ExistingObjectTag/name':'kept'}}");
+        deny(
+                "s3:GetObject",
+                "/*",
+                ",'Condition':{'StringEquals':{'s3:ExistingObjectTag/name':'kept'}}");
         put("free");
         root.getObjectAsBytes(b -> b.bucket(BUCKET).key("free"));
         denied(() -> root.getObjectAsBytes(b -> b.bucket(BUCKET).key("kept")));

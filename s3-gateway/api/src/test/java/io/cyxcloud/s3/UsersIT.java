@@ -80,7 +80,8 @@ class UsersIT {
                         _ -> {});
         for (String name : new String[] {"alice", "bob"}) {
             keys.apply(
-                    new UserCreated(COMMAND, name, name.toUpperCase(Locale.ROOT), name + "-id", true, 1));
+                    new UserCreated(
+                            COMMAND, name, name.toUpperCase(Locale.ROOT), name + "-id", true, 1));
             keys.apply(
                     new AccessKeyCreated(
                             COMMAND,

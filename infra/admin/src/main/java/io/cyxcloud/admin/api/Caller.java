@@ -37,9 +37,7 @@ public record Caller(
         CERTIFICATE
     }
 
-    /**
-     * Returns the caller for a command that has an operator's certificate. It acts as root.
-     */
+    /** Returns the caller for a command that has an operator's certificate. It acts as root. */
     public static Caller operator() {
         return new Caller(
                 Credential.root(

@@ -62,8 +62,7 @@ public final class RestoreJob {
     }
 
     /** Returns the work of a dry run. */
-    static Jobs.Work preview(
-            Restore restore, RestorePlan plan, Supplier<UndeleteAccess> access) {
+    static Jobs.Work preview(Restore restore, RestorePlan plan, Supplier<UndeleteAccess> access) {
         return progress -> {
             var job = new RestoreJob(restore, plan, access, RestoreResult.START);
             while (!job.isComplete) {
@@ -152,8 +151,7 @@ public final class RestoreJob {
                 diff.changes().stream()
                         .filter(change -> plan.key() == null || plan.key().equals(change.key()))
                         .gather(Gatherers.windowFixed(PointInTimeRestore.KEYS_IN_FLIGHT_MAX))
-                        .flatMap(batch ->
-                                restore.undo(batch, guard(access.get()), dryRun).stream())
+                        .flatMap(batch -> restore.undo(batch, guard(access.get()), dryRun).stream())
                         .toList();
         String last = diff.next();
         // A single key is the first that has its prefix.

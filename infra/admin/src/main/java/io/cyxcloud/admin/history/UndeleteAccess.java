@@ -87,8 +87,7 @@ record UndeleteAccess(
         if (isExempt || permissions.mayListHistory(prefix)) {
             return OptionalLong.of(0);
         }
-        return permissions.mayList(prefix)
-                        && !caller.isDenied("cyx:ListBucketAsOf", bucketArn())
+        return permissions.mayList(prefix) && !caller.isDenied("cyx:ListBucketAsOf", bucketArn())
                 ? OptionalLong.of(unchangedSinceMs())
                 : OptionalLong.empty();
     }

@@ -5,7 +5,6 @@ import io.cyxcloud.admin.job.JobApi;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-
 /** The endpoints that list and undo deletions. Times are Unix ms. */
 public final class UndeleteApi {
     /** Selects a page of deleted keys, as a listing of S3 does. */
@@ -23,7 +22,8 @@ public final class UndeleteApi {
      * @param prefixes the common prefixes that have deleted keys
      * @param sinceMs earlier deletions have left the history, or the caller may not see them
      */
-    public record Keys(List<Key> keys, List<String> prefixes, long sinceMs, @Nullable String next) {}
+    public record Keys(
+            List<Key> keys, List<String> prefixes, long sinceMs, @Nullable String next) {}
 
     /** Selects the deleted buckets whose names have a prefix and follow a name. */
     public record BucketsRequest(@Nullable String prefix, @Nullable String after) {}

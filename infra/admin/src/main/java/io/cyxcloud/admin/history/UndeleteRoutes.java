@@ -132,9 +132,7 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
         RestorePlan plan = plan(request, prefix, access);
         Migration.requireDetached(cluster.metadata(), live.name());
         return started(
-                request.dryRun()
-                        ? preview(access, access::refreshed, plan)
-                        : start(live, plan),
+                request.dryRun() ? preview(access, access::refreshed, plan) : start(live, plan),
                 plan,
                 false,
                 warnings);

@@ -1,6 +1,5 @@
 package io.cyxcloud.admin.snapshot;
 
-import io.cyxcloud.placement.api.row.SettingRow;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketSetting;
@@ -11,12 +10,11 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.BucketReply;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.api.row.SettingRow;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.auth.core.Credentials;
-import io.cyxcloud.s3.policy.core.BucketPolicy;
 import io.cyxcloud.s3.policy.core.InheritedDenials;
-import io.cyxcloud.s3.policy.core.Sharing;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.quota.QuotaEnforcer;
 import java.nio.charset.StandardCharsets;

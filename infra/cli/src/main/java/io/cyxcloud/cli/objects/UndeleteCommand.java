@@ -157,7 +157,9 @@ public final class UndeleteCommand implements Callable<Integer> {
                         Instant.ofEpochMilli(one.deletedMs()).truncatedTo(ChronoUnit.SECONDS);
                 Terminal.print(
                         spec,
-                        json ? Json.text(one) : "%s  %s  %s".formatted(deleted, one.id(), one.name()));
+                        json
+                                ? Json.text(one)
+                                : "%s  %s  %s".formatted(deleted, one.id(), one.name()));
             }
             if (after == null && page.buckets().isEmpty()) {
                 Terminal.note(spec, "the history has no deleted bucket that you may undelete");

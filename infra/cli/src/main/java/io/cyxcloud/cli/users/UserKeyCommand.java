@@ -36,6 +36,12 @@ public final class UserKeyCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print one JSON object per line.")
     private boolean json;
 
+    @Option(
+            names = "--policy-of",
+            paramLabel = "KEY",
+            description = "Print the policy of this access key instead.")
+    private @Nullable String policyOf;
+
     @Command(
             name = "create",
             description = "Create an access key for a user. The secret is shown only once.",
@@ -80,18 +86,19 @@ public final class UserKeyCommand implements Callable<Integer> {
         }
     }
 
-    @Command(name = "policy", description = "Print the policy of an access key.")
-    int policy(@Mixin AdminOptions admin, @Mixin KeyParameter key)
-            throws InterruptedException, IOException {
-        String policy =
-                admin.call(UserApi.GET_KEY_POLICY, new UserApi.KeyId(key.accessKey)).policy();
-        Terminal.print(spec, policy == null ? key.accessKey + " has no policy" : policy);
-        return 0;
-    }
-
-    /** Lists a user's access keys. */
+    /** Lists a user's access keys, or prints the policy of one. */
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (policyOf != null) {
+            if (listed != null || json) {
+                throw new ParameterException(
+                        spec.commandLine(), "--policy-of takes neither NAME nor --json");
+            }
+            String policy =
+                    admin.call(UserApi.GET_KEY_POLICY, new UserApi.KeyId(policyOf)).policy();
+            Terminal.print(spec, policy == null ? policyOf + " has no policy" : policy);
+            return 0;
+        }
         if (listed == null) {
             throw new ParameterException(spec.commandLine(), "Missing required NAME or COMMAND");
         }

@@ -28,7 +28,10 @@ final class FakeKeys implements Credentials {
                             + "]}";
             var parsed =
                     Objects.requireNonNull(
-                            IdentityPolicies.NONE.withSessionPolicy(document).restrictions().getFirst());
+                            IdentityPolicies.NONE
+                                    .withSessionPolicy(document)
+                                    .restrictions()
+                                    .getFirst());
             user = user.with(new IdentityPolicies(parsed, List.of()));
         }
         keys.put(name, user);

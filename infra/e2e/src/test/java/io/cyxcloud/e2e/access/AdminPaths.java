@@ -53,26 +53,124 @@ final class AdminPaths {
         Action list = Action.LIST_BUCKET;
         Set<Guard> reports = with(DENIES, TAG_DENY);
         return List.of(
-                path("console-download", get, READS, (b, k) -> console(b, "/s3?_bucket=%s&_key=%s", k)),
-                path("console-preview", get, READS, (b, k) -> console(b, "/s3?_bucket=%s&_key=%s&_preview=1", k)),
-                path("console-zip", get, READS, (b, k) -> console(b, "/s3/zip?bucket=%s&prefix=%s", directory(k))),
+                path(
+                        "console-download",
+                        get,
+                        READS,
+                        (b, k) -> console(b, "/s3?_bucket=%s&_key=%s", k)),
+                path(
+                        "console-preview",
+                        get,
+                        READS,
+                        (b, k) -> console(b, "/s3?_bucket=%s&_key=%s&_preview=1", k)),
+                path(
+                        "console-zip",
+                        get,
+                        READS,
+                        (b, k) -> console(b, "/s3/zip?bucket=%s&prefix=%s", directory(k))),
                 path("createShareLink", get, READS, AdminPaths::share),
-                path("getObjectLayout", get, reports, call(BucketApi.LAYOUT, (_, k) -> Map.of("key", k))),
-                path("getObjectReport", get, reports, call(ObjectApi.SHOW, (_, k) -> Map.of("key", k))),
-                path("listObjectEvents", get, reports, start(ObjectApi.EVENTS, (_, k) -> Map.of("key", k, "sinceMs", System.currentTimeMillis()))),
-                path("getHistoryDiff", list, POLICIES, call(HistoryApi.DIFF, (_, k) -> Map.of("prefix", k, "from", SNAPSHOT))),
-                path("getKeyHistory", list, POLICIES, call(HistoryApi.KEY, (b, k) -> Map.of("key", k, "fromMs", b.snapshotTime(), "toMs", b.snapshotTime()))),
-                path("getHistoryActivity", list, POLICIES, call(HistoryApi.ACTIVITY, (b, k) -> Map.of("prefix", k, "fromMs", b.snapshotTime(), "toMs", b.snapshotTime()))),
-                path("restoreHistory-read", get, with(READS, QUOTA), (b, k) -> restore(b, k, SNAPSHOT, false)).from(Start.DELETED),
-                path("restoreHistory-write", Action.PUT_OBJECT, WRITES, (b, k) -> restore(b, k, b.snapshotTime(), false)).from(Start.DELETED),
-                path("restoreHistory-dryRun", Action.PUT_OBJECT, WRITES, (b, k) -> restore(b, k, SNAPSHOT, true)).from(Start.DELETED),
-                path("restoreHistory-delete", Action.DELETE_OBJECT, POLICIES, (b, k) -> restore(b, k, SNAPSHOT, false)).from(Start.ADDED),
-                path("forkBucket", get, with(READS, QUOTA), call(SnapshotApi.FORK, (b, _) -> Map.of("fork", b.name + "-a"))),
-                path("forkBucket-snapshot", get, with(READS, QUOTA), call(SnapshotApi.FORK, (b, _) -> Map.of("fork", b.name + "-b", "snapshot", SNAPSHOT))),
+                path(
+                        "getObjectLayout",
+                        get,
+                        reports,
+                        call(BucketApi.LAYOUT, (_, k) -> Map.of("key", k))),
+                path(
+                        "getObjectReport",
+                        get,
+                        reports,
+                        call(ObjectApi.SHOW, (_, k) -> Map.of("key", k))),
+                path(
+                        "listObjectEvents",
+                        get,
+                        reports,
+                        start(
+                                ObjectApi.EVENTS,
+                                (_, k) -> Map.of("key", k, "sinceMs", System.currentTimeMillis()))),
+                path(
+                        "getHistoryDiff",
+                        list,
+                        POLICIES,
+                        call(HistoryApi.DIFF, (_, k) -> Map.of("prefix", k, "from", SNAPSHOT))),
+                path(
+                        "getKeyHistory",
+                        list,
+                        POLICIES,
+                        call(
+                                HistoryApi.KEY,
+                                (b, k) ->
+                                        Map.of(
+                                                "key",
+                                                k,
+                                                "fromMs",
+                                                b.snapshotTime(),
+                                                "toMs",
+                                                b.snapshotTime()))),
+                path(
+                        "getHistoryActivity",
+                        list,
+                        POLICIES,
+                        call(
+                                HistoryApi.ACTIVITY,
+                                (b, k) ->
+                                        Map.of(
+                                                "prefix",
+                                                k,
+                                                "fromMs",
+                                                b.snapshotTime(),
+                                                "toMs",
+                                                b.snapshotTime()))),
+                path(
+                                "restoreHistory-read",
+                                get,
+                                with(READS, QUOTA),
+                                (b, k) -> restore(b, k, SNAPSHOT, false))
+                        .from(Start.DELETED),
+                path(
+                                "restoreHistory-write",
+                                Action.PUT_OBJECT,
+                                WRITES,
+                                (b, k) -> restore(b, k, b.snapshotTime(), false))
+                        .from(Start.DELETED),
+                path(
+                                "restoreHistory-dryRun",
+                                Action.PUT_OBJECT,
+                                WRITES,
+                                (b, k) -> restore(b, k, SNAPSHOT, true))
+                        .from(Start.DELETED),
+                path(
+                                "restoreHistory-delete",
+                                Action.DELETE_OBJECT,
+                                POLICIES,
+                                (b, k) -> restore(b, k, SNAPSHOT, false))
+                        .from(Start.ADDED),
+                path(
+                        "forkBucket",
+                        get,
+                        with(READS, QUOTA),
+                        call(SnapshotApi.FORK, (b, _) -> Map.of("fork", b.name + "-a"))),
+                path(
+                        "forkBucket-snapshot",
+                        get,
+                        with(READS, QUOTA),
+                        call(
+                                SnapshotApi.FORK,
+                                (b, _) -> Map.of("fork", b.name + "-b", "snapshot", SNAPSHOT))),
                 path("addReplicationTarget", get, READS, AdminPaths::replaceReplicationTarget),
-                path("startMigration", get, reports, start(MigrationApi.START, AdminPaths::verification)),
-                path("checkMigration", get, reports, start(MigrationApi.CHECK, AdminPaths::verification)),
-                path("purgeObject", Action.DELETE_OBJECT_VERSION, with(DENIES, LOCK), call(PurgeApi.OBJECT, (_, k) -> Map.of("key", k))));
+                path(
+                        "startMigration",
+                        get,
+                        reports,
+                        start(MigrationApi.START, AdminPaths::verification)),
+                path(
+                        "checkMigration",
+                        get,
+                        reports,
+                        start(MigrationApi.CHECK, AdminPaths::verification)),
+                path(
+                        "purgeObject",
+                        Action.DELETE_OBJECT_VERSION,
+                        with(DENIES, LOCK),
+                        call(PurgeApi.OBJECT, (_, k) -> Map.of("key", k))));
     }
 
     /** Returns a call whose request has the bucket and some more fields. */
@@ -135,7 +233,9 @@ final class AdminPaths {
             throws IOException, InterruptedException {
         String url =
                 bucket.admin
-                        .call(ShareApi.CREATE, new ShareApi.ShareRequest(bucket.name, key, null, 600))
+                        .call(
+                                ShareApi.CREATE,
+                                new ShareApi.ShareRequest(bucket.name, key, null, 600))
                         .url();
         try (HttpClient http = HttpClient.newHttpClient()) {
             HttpResponse<String> response =

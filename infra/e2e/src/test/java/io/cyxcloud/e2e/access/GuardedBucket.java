@@ -34,8 +34,8 @@ import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 
 /**
- * A bucket of root with a key for each path on an object, and a user of the same name, under one guard. Without
- * the guard, the user may do everything but replace the bucket's policy.
+ * A bucket of root with a key for each path on an object, and a user of the same name, under one
+ * guard. Without the guard, the user may do everything but replace the bucket's policy.
  */
 final class GuardedBucket implements AutoCloseable {
     static final String SECRET = "a-chosen-secret";

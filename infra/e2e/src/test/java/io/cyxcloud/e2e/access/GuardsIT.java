@@ -40,7 +40,9 @@ class GuardsIT {
     private static final List<GuardedPath> PATHS =
             Stream.concat(S3Paths.all().stream(), AdminPaths.all().stream()).toList();
 
-    /** The S3 operations, and the admin endpoints for a bucket, that expose or change no version. */
+    /**
+     * The S3 operations, and the admin endpoints for a bucket, that expose or change no version.
+     */
     private static final String WITHOUT_VERSIONS =
             """
             LIST_BUCKETS CREATE_BUCKET HEAD_BUCKET DELETE_BUCKET GET_BUCKET_LOCATION GET_BUCKET_ACL
@@ -90,7 +92,8 @@ class GuardsIT {
                                 + guard.name().toLowerCase(Locale.ROOT).replace('_', '-');
                 columns.add(
                         threads.submit(() -> {
-                            try (var bucket = new GuardedBucket(cluster, root, name, guard, PATHS)) {
+                            try (var bucket =
+                                    new GuardedBucket(cluster, root, name, guard, PATHS)) {
                                 return wrongCells(bucket, guard);
                             }
                         }));
@@ -121,7 +124,9 @@ class GuardsIT {
                 wrong.add(
                         "%s under %s: %s"
                                 .formatted(
-                                        path.name(), guard, refusal.isEmpty() ? "passed" : refusal));
+                                        path.name(),
+                                        guard,
+                                        refusal.isEmpty() ? "passed" : refusal));
             }
         }
         List<ListedKeyVersion> after = bucket.versions();

@@ -196,13 +196,15 @@ class IdentityApiIT {
             assertStatus(403, () -> outsider.call(BucketApi.SET_QUOTA, quota));
             RemoteStore source = store(cluster.root().accessKey(), cluster.root().secret());
             for (boolean readThrough : List.of(false, true)) {
-                var start = new MigrationApi.StartRequest(source, name, false, 0, readThrough, null);
+                var start =
+                        new MigrationApi.StartRequest(source, name, false, 0, readThrough, null);
                 assertThatThrownBy(() -> root.call(MigrationApi.START, start))
                         .hasMessageContaining("belongs to another account");
             }
             s3.createBucket(b -> b.bucket("api-source")).join();
-            s3.putBucketVersioning(
-                            b -> b.bucket("api-source").versioningConfiguration(v -> v.status("Enabled")))
+            s3.putBucketVersioning(b ->
+                            b.bucket("api-source")
+                                    .versioningConfiguration(v -> v.status("Enabled")))
                     .join();
             var target = new ReplicationApi.AddTarget("api-source", source, name, false);
             assertThatThrownBy(() -> root.call(ReplicationApi.ADD, target))

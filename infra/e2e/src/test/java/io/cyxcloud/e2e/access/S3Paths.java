@@ -68,34 +68,144 @@ final class S3Paths {
         return List.of(
                 path("GET_OBJECT", get, READS, send((b, k) -> b.request("GET", k))),
                 path("HEAD_OBJECT", get, READS, send((b, k) -> b.request("HEAD", k))),
-                path("GET_OBJECT-version", Action.GET_OBJECT_VERSION, READS, send((b, k) -> b.request("GET", k).with("versionId", b.versionIds.get(k)))),
-                path("GET_OBJECT-asOf", get, READS, send((b, k) -> b.request("GET", k).with("asOf", Instant.ofEpochMilli(Long.parseLong(b.snapshotTime())).toString()))).from(Start.DELETED),
-                path("GET_OBJECT-alias", get, READS, send((b, k) -> S3Request.of("GET", alias(b), k))).from(Start.DELETED),
-                path("GET_OBJECT_ATTRIBUTES", get, READS, send((b, k) -> b.request("GET", k).with("attributes", "").withHeaders(Map.of("x-amz-object-attributes", "ETag")))),
-                path("GET_PART", Action.GET_INCOMPLETE_UPLOAD, READS, send((b, k) -> b.upload("GET", k).with("part", "").with("partNumber", "1"))).from(Start.UPLOAD),
+                path(
+                        "GET_OBJECT-version",
+                        Action.GET_OBJECT_VERSION,
+                        READS,
+                        send((b, k) -> b.request("GET", k).with("versionId", b.versionIds.get(k)))),
+                path(
+                                "GET_OBJECT-asOf",
+                                get,
+                                READS,
+                                send((b, k) ->
+                                        b.request("GET", k)
+                                                .with(
+                                                        "asOf",
+                                                        Instant.ofEpochMilli(
+                                                                        Long.parseLong(
+                                                                                b.snapshotTime()))
+                                                                .toString())))
+                        .from(Start.DELETED),
+                path(
+                                "GET_OBJECT-alias",
+                                get,
+                                READS,
+                                send((b, k) -> S3Request.of("GET", alias(b), k)))
+                        .from(Start.DELETED),
+                path(
+                        "GET_OBJECT_ATTRIBUTES",
+                        get,
+                        READS,
+                        send((b, k) ->
+                                b.request("GET", k)
+                                        .with("attributes", "")
+                                        .withHeaders(Map.of("x-amz-object-attributes", "ETag")))),
+                path(
+                                "GET_PART",
+                                Action.GET_INCOMPLETE_UPLOAD,
+                                READS,
+                                send((b, k) ->
+                                        b.upload("GET", k)
+                                                .with("part", "")
+                                                .with("partNumber", "1")))
+                        .from(Start.UPLOAD),
                 path("GET_OBJECT_ACL", Action.GET_OBJECT_ACL, READS, subresource("GET", "acl", "")),
-                path("OBJECT_TAGGING-get", Action.GET_OBJECT_TAGGING, READS, subresource("GET", "tagging", "")),
-                path("GET_OBJECT_ANNOTATION", Action.GET_OBJECT_ANNOTATION, READS, send((b, k) -> b.annotation("GET", k))),
-                path("LIST_OBJECT_ANNOTATIONS", Action.LIST_OBJECT_ANNOTATIONS, READS, subresource("GET", "annotation", "")),
-                path("RESTORE_OBJECT", Action.RESTORE_OBJECT, READS, subresource("POST", "restore", "<RestoreRequest><Days>1</Days></RestoreRequest>")).from(Start.ARCHIVED),
-                path("COPY_OBJECT-source", get, with(READS, QUOTA), send((b, k) -> from(b.request("PUT", "copy"), b.name + "/" + k))),
-                path("COPY_OBJECT-alias", get, with(READS, QUOTA), send((b, k) -> from(b.request("PUT", "copy"), alias(b) + "/" + k))),
-                path("COPY_OBJECT-tags", Action.GET_OBJECT_TAGGING, with(READS, QUOTA), send((b, k) -> from(b.request("PUT", "copy"), b.name + "/" + k))),
-                path("COPY_OBJECT-annotations", Action.GET_OBJECT_ANNOTATION, with(READS, QUOTA), send((b, k) -> from(b.request("PUT", "copy"), b.name + "/" + k))),
-                path("UPLOAD_PART_COPY-source", get, with(READS, QUOTA), send((b, k) -> from(b.upload("PUT", k).with("partNumber", "2"), b.name + "/" + k))).from(Start.UPLOAD),
+                path(
+                        "OBJECT_TAGGING-get",
+                        Action.GET_OBJECT_TAGGING,
+                        READS,
+                        subresource("GET", "tagging", "")),
+                path(
+                        "GET_OBJECT_ANNOTATION",
+                        Action.GET_OBJECT_ANNOTATION,
+                        READS,
+                        send((b, k) -> b.annotation("GET", k))),
+                path(
+                        "LIST_OBJECT_ANNOTATIONS",
+                        Action.LIST_OBJECT_ANNOTATIONS,
+                        READS,
+                        subresource("GET", "annotation", "")),
+                path(
+                                "RESTORE_OBJECT",
+                                Action.RESTORE_OBJECT,
+                                READS,
+                                subresource(
+                                        "POST",
+                                        "restore",
+                                        "<RestoreRequest><Days>1</Days></RestoreRequest>"))
+                        .from(Start.ARCHIVED),
+                path(
+                        "COPY_OBJECT-source",
+                        get,
+                        with(READS, QUOTA),
+                        send((b, k) -> from(b.request("PUT", "copy"), b.name + "/" + k))),
+                path(
+                        "COPY_OBJECT-alias",
+                        get,
+                        with(READS, QUOTA),
+                        send((b, k) -> from(b.request("PUT", "copy"), alias(b) + "/" + k))),
+                path(
+                        "COPY_OBJECT-tags",
+                        Action.GET_OBJECT_TAGGING,
+                        with(READS, QUOTA),
+                        send((b, k) -> from(b.request("PUT", "copy"), b.name + "/" + k))),
+                path(
+                        "COPY_OBJECT-annotations",
+                        Action.GET_OBJECT_ANNOTATION,
+                        with(READS, QUOTA),
+                        send((b, k) -> from(b.request("PUT", "copy"), b.name + "/" + k))),
+                path(
+                                "UPLOAD_PART_COPY-source",
+                                get,
+                                with(READS, QUOTA),
+                                send((b, k) ->
+                                        from(
+                                                b.upload("PUT", k).with("partNumber", "2"),
+                                                b.name + "/" + k)))
+                        .from(Start.UPLOAD),
                 // Its reader is anonymous.
-                path("website", get, Set.of(BUCKET_DENY, TAG_DENY, NO_ALLOW), (b, k) -> exchange(b, "GET /%s HTTP/1.1\r\nHost: %s.web.localhost\r\n\r\n".formatted(k, b.name))));
+                path(
+                        "website",
+                        get,
+                        Set.of(BUCKET_DENY, TAG_DENY, NO_ALLOW),
+                        (b, k) ->
+                                exchange(
+                                        b,
+                                        "GET /%s HTTP/1.1\r\nHost: %s.web.localhost\r\n\r\n"
+                                                .formatted(k, b.name))));
     }
 
     private static List<GuardedPath> listings() {
         Action list = Action.LIST_BUCKET;
         return List.of(
                 path("LIST_OBJECTS", list, POLICIES, send(S3Paths::listing)),
-                path("LIST_OBJECTS_V2", list, POLICIES, send((b, k) -> listing(b, k).with("list-type", "2"))),
-                path("LIST_OBJECTS-alias", list, POLICIES, send((b, k) -> S3Request.of("GET", alias(b), "").with("prefix", directory(k)))),
-                path("LIST_OBJECT_VERSIONS", Action.LIST_BUCKET_VERSIONS, POLICIES, send((b, k) -> listing(b, k).with("versions", ""))),
-                path("LIST_MULTIPART_UPLOADS", Action.LIST_BUCKET_MULTIPART_UPLOADS, POLICIES, send((b, k) -> listing(b, k).with("uploads", ""))),
-                path("LIST_PARTS", Action.LIST_MULTIPART_UPLOAD_PARTS, POLICIES, send((b, k) -> b.upload("GET", k))).from(Start.UPLOAD));
+                path(
+                        "LIST_OBJECTS_V2",
+                        list,
+                        POLICIES,
+                        send((b, k) -> listing(b, k).with("list-type", "2"))),
+                path(
+                        "LIST_OBJECTS-alias",
+                        list,
+                        POLICIES,
+                        send((b, k) ->
+                                S3Request.of("GET", alias(b), "").with("prefix", directory(k)))),
+                path(
+                        "LIST_OBJECT_VERSIONS",
+                        Action.LIST_BUCKET_VERSIONS,
+                        POLICIES,
+                        send((b, k) -> listing(b, k).with("versions", ""))),
+                path(
+                        "LIST_MULTIPART_UPLOADS",
+                        Action.LIST_BUCKET_MULTIPART_UPLOADS,
+                        POLICIES,
+                        send((b, k) -> listing(b, k).with("uploads", ""))),
+                path(
+                                "LIST_PARTS",
+                                Action.LIST_MULTIPART_UPLOAD_PARTS,
+                                POLICIES,
+                                send((b, k) -> b.upload("GET", k)))
+                        .from(Start.UPLOAD));
     }
 
     private static List<GuardedPath> writes() {
@@ -106,34 +216,121 @@ final class S3Paths {
         return List.of(
                 path("PUT_OBJECT", put, WRITES, send((b, k) -> b.request("PUT", k), "y")),
                 path("POST_OBJECT", put, WRITES, S3Paths::post),
-                path("COPY_OBJECT-target", put, WRITES, send((b, k) -> from(b.request("PUT", k), alias(b) + "/" + k))),
+                path(
+                        "COPY_OBJECT-target",
+                        put,
+                        WRITES,
+                        send((b, k) -> from(b.request("PUT", k), alias(b) + "/" + k))),
                 path("CREATE_MULTIPART_UPLOAD", put, POLICIES, subresource("POST", "uploads", "")),
-                path("UPLOAD_PART", put, WRITES, send((b, k) -> b.upload("PUT", k).with("partNumber", "2"), "y")).from(Start.UPLOAD),
-                path("UPLOAD_PART_COPY-target", put, WRITES, send((b, k) -> from(b.upload("PUT", k).with("partNumber", "2"), b.name + "/" + k))).from(Start.UPLOAD),
-                path("COMPLETE_MULTIPART_UPLOAD", put, WRITES, send((b, k) -> b.upload("POST", k), parts)).from(Start.UPLOAD));
+                path(
+                                "UPLOAD_PART",
+                                put,
+                                WRITES,
+                                send((b, k) -> b.upload("PUT", k).with("partNumber", "2"), "y"))
+                        .from(Start.UPLOAD),
+                path(
+                                "UPLOAD_PART_COPY-target",
+                                put,
+                                WRITES,
+                                send((b, k) ->
+                                        from(
+                                                b.upload("PUT", k).with("partNumber", "2"),
+                                                b.name + "/" + k)))
+                        .from(Start.UPLOAD),
+                path(
+                                "COMPLETE_MULTIPART_UPLOAD",
+                                put,
+                                WRITES,
+                                send((b, k) -> b.upload("POST", k), parts))
+                        .from(Start.UPLOAD));
     }
 
     private static List<GuardedPath> changes() {
         Instant tomorrow = Instant.now().plus(Duration.ofDays(1)).truncatedTo(ChronoUnit.SECONDS);
         return List.of(
-                path("OBJECT_TAGGING-put", Action.PUT_OBJECT_TAGGING, READS, subresource("PUT", "tagging", "<Tagging><TagSet/></Tagging>")),
-                path("OBJECT_TAGGING-delete", Action.DELETE_OBJECT_TAGGING, READS, subresource("DELETE", "tagging", "")),
+                path(
+                        "OBJECT_TAGGING-put",
+                        Action.PUT_OBJECT_TAGGING,
+                        READS,
+                        subresource("PUT", "tagging", "<Tagging><TagSet/></Tagging>")),
+                path(
+                        "OBJECT_TAGGING-delete",
+                        Action.DELETE_OBJECT_TAGGING,
+                        READS,
+                        subresource("DELETE", "tagging", "")),
                 path("PUT_OBJECT_ACL", Action.PUT_OBJECT_ACL, READS, S3Paths::putAcl),
-                path("PUT_OBJECT_ANNOTATION", Action.PUT_OBJECT_ANNOTATION, with(READS, QUOTA, LOCK), send((b, k) -> b.annotation("PUT", k), "y")),
-                path("DELETE_OBJECT_ANNOTATION", Action.DELETE_OBJECT_ANNOTATION, with(READS, LOCK), send((b, k) -> b.annotation("DELETE", k))),
-                path("UPDATE_OBJECT_ENCRYPTION", Action.UPDATE_OBJECT_ENCRYPTION, with(READS, LOCK), subresource("PUT", "encryption", "<ObjectEncryption><SSE-KMS><KMSKeyArn>%s</KMSKeyArn></SSE-KMS></ObjectEncryption>".formatted(KMS_KEY))),
-                path("OBJECT_RETENTION", Action.PUT_OBJECT_RETENTION, POLICIES, subresource("PUT", "retention", "<Retention><Mode>GOVERNANCE</Mode><RetainUntilDate>%s</RetainUntilDate></Retention>".formatted(tomorrow))),
-                path("OBJECT_LEGAL_HOLD", Action.PUT_OBJECT_LEGAL_HOLD, POLICIES, subresource("PUT", "legal-hold", "<LegalHold><Status>OFF</Status></LegalHold>")));
+                path(
+                        "PUT_OBJECT_ANNOTATION",
+                        Action.PUT_OBJECT_ANNOTATION,
+                        with(READS, QUOTA, LOCK),
+                        send((b, k) -> b.annotation("PUT", k), "y")),
+                path(
+                        "DELETE_OBJECT_ANNOTATION",
+                        Action.DELETE_OBJECT_ANNOTATION,
+                        with(READS, LOCK),
+                        send((b, k) -> b.annotation("DELETE", k))),
+                path(
+                        "UPDATE_OBJECT_ENCRYPTION",
+                        Action.UPDATE_OBJECT_ENCRYPTION,
+                        with(READS, LOCK),
+                        subresource(
+                                "PUT",
+                                "encryption",
+                                "<ObjectEncryption><SSE-KMS><KMSKeyArn>%s</KMSKeyArn></SSE-KMS></ObjectEncryption>"
+                                        .formatted(KMS_KEY))),
+                path(
+                        "OBJECT_RETENTION",
+                        Action.PUT_OBJECT_RETENTION,
+                        POLICIES,
+                        subresource(
+                                "PUT",
+                                "retention",
+                                "<Retention><Mode>GOVERNANCE</Mode><RetainUntilDate>%s</RetainUntilDate></Retention>"
+                                        .formatted(tomorrow))),
+                path(
+                        "OBJECT_LEGAL_HOLD",
+                        Action.PUT_OBJECT_LEGAL_HOLD,
+                        POLICIES,
+                        subresource(
+                                "PUT",
+                                "legal-hold",
+                                "<LegalHold><Status>OFF</Status></LegalHold>")));
     }
 
     private static List<GuardedPath> deletes() {
         Action version = Action.DELETE_OBJECT_VERSION;
         return List.of(
-                path("DELETE_OBJECT", Action.DELETE_OBJECT, POLICIES, send((b, k) -> b.request("DELETE", k))),
-                path("DELETE_OBJECT-version", version, with(POLICIES, LOCK), send((b, k) -> b.request("DELETE", k).with("versionId", b.versionIds.get(k)))),
-                path("DELETE_OBJECTS", Action.DELETE_OBJECT, POLICIES, (b, k) -> deleteInBatch(b, "<Key>" + k + "</Key>")),
-                path("DELETE_OBJECTS-version", version, with(POLICIES, LOCK), (b, k) -> deleteInBatch(b, "<Key>%s</Key><VersionId>%s</VersionId>".formatted(k, b.versionIds.get(k)))),
-                path("ABORT_MULTIPART_UPLOAD", Action.ABORT_MULTIPART_UPLOAD, POLICIES, send((b, k) -> b.upload("DELETE", k))).from(Start.UPLOAD));
+                path(
+                        "DELETE_OBJECT",
+                        Action.DELETE_OBJECT,
+                        POLICIES,
+                        send((b, k) -> b.request("DELETE", k))),
+                path(
+                        "DELETE_OBJECT-version",
+                        version,
+                        with(POLICIES, LOCK),
+                        send((b, k) ->
+                                b.request("DELETE", k).with("versionId", b.versionIds.get(k)))),
+                path(
+                        "DELETE_OBJECTS",
+                        Action.DELETE_OBJECT,
+                        POLICIES,
+                        (b, k) -> deleteInBatch(b, "<Key>" + k + "</Key>")),
+                path(
+                        "DELETE_OBJECTS-version",
+                        version,
+                        with(POLICIES, LOCK),
+                        (b, k) ->
+                                deleteInBatch(
+                                        b,
+                                        "<Key>%s</Key><VersionId>%s</VersionId>"
+                                                .formatted(k, b.versionIds.get(k)))),
+                path(
+                                "ABORT_MULTIPART_UPLOAD",
+                                Action.ABORT_MULTIPART_UPLOAD,
+                                POLICIES,
+                                send((b, k) -> b.upload("DELETE", k)))
+                        .from(Start.UPLOAD));
     }
 
     /** Each names the key's directory. Quotas and locks apply later, when the cluster acts. */
@@ -147,13 +344,46 @@ final class S3Paths {
         String replication =
                 "<ReplicationConfiguration><Role/><Rule><Status>Enabled</Status><Prefix>DIRECTORY</Prefix><Destination><Bucket>BUCKET-replica</Bucket></Destination></Rule></ReplicationConfiguration>";
         return List.of(
-                path("BUCKET_LIFECYCLE", Action.DELETE_OBJECT, DENIES, configure("lifecycle", lifecycle.formatted("<Expiration><Days>36500</Days></Expiration>"))),
-                path("BUCKET_LIFECYCLE-versions", Action.DELETE_OBJECT_VERSION, DENIES, configure("lifecycle", lifecycle.formatted("<NoncurrentVersionExpiration><NoncurrentDays>36500</NoncurrentDays></NoncurrentVersionExpiration>"))),
-                path("BUCKET_INVENTORY-source", Action.LIST_BUCKET, POLICIES, configure("inventory", inventory)),
-                path("BUCKET_INVENTORY-target", Action.PUT_OBJECT, POLICIES, configure("inventory", inventory.replace("</Format>", "</Format><Prefix>DIRECTORY</Prefix>"))),
+                path(
+                        "BUCKET_LIFECYCLE",
+                        Action.DELETE_OBJECT,
+                        DENIES,
+                        configure(
+                                "lifecycle",
+                                lifecycle.formatted(
+                                        "<Expiration><Days>36500</Days></Expiration>"))),
+                path(
+                        "BUCKET_LIFECYCLE-versions",
+                        Action.DELETE_OBJECT_VERSION,
+                        DENIES,
+                        configure(
+                                "lifecycle",
+                                lifecycle.formatted(
+                                        "<NoncurrentVersionExpiration><NoncurrentDays>36500</NoncurrentDays></NoncurrentVersionExpiration>"))),
+                path(
+                        "BUCKET_INVENTORY-source",
+                        Action.LIST_BUCKET,
+                        POLICIES,
+                        configure("inventory", inventory)),
+                path(
+                        "BUCKET_INVENTORY-target",
+                        Action.PUT_OBJECT,
+                        POLICIES,
+                        configure(
+                                "inventory",
+                                inventory.replace(
+                                        "</Format>", "</Format><Prefix>DIRECTORY</Prefix>"))),
                 path("BUCKET_LOGGING", Action.PUT_OBJECT, POLICIES, S3Paths::enableLogging),
-                path("BUCKET_NOTIFICATION", Action.LIST_BUCKET, DENIES, configure("notification", notification)),
-                path("BUCKET_REPLICATION", Action.GET_OBJECT, READS, configure("replication", replication)));
+                path(
+                        "BUCKET_NOTIFICATION",
+                        Action.LIST_BUCKET,
+                        DENIES,
+                        configure("notification", notification)),
+                path(
+                        "BUCKET_REPLICATION",
+                        Action.GET_OBJECT,
+                        READS,
+                        configure("replication", replication)));
     }
 
     private static Attempt send(BiFunction<GuardedBucket, String, S3Request> request) {
@@ -220,7 +450,9 @@ final class S3Paths {
         String md5 =
                 Base64.getEncoder().encodeToString(MessageDigest.getInstance("MD5").digest(body));
         S3Request request =
-                bucket.request("POST", "").with("delete", "").withHeaders(Map.of("content-md5", md5));
+                bucket.request("POST", "")
+                        .with("delete", "")
+                        .withHeaders(Map.of("content-md5", md5));
         XmlElement error = bucket.s3.callXml(request, body).root().child("Error");
         if (error != null) {
             throw new IOException(error.childText("Code") + " " + error.childText("Message"));

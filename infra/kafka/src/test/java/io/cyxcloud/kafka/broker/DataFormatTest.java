@@ -57,9 +57,9 @@ class DataFormatTest {
 
     @Test
     void rejectsANewerFormat() throws IOException {
-        Files.createFile(root.resolve("disk-format-11"));
+        Files.createFile(root.resolve("disk-format-12"));
         assertThatThrownBy(() -> DataFormat.DISK.require(root))
-                .hasMessageContaining("has data format 11");
+                .hasMessageContaining("has data format 12");
     }
 
     @Test

@@ -28,9 +28,9 @@ import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the zip file of {@code mc admin cluster iam export}, as MinIO 2025-01-20 writes it. A service
- * account becomes an access key of its parent. The key always has a policy that allows only S3, so
- * it cannot manage the parent's other keys or use rights that the parent gets outside S3.
+ * Reads the zip file of {@code mc admin cluster iam export}, as MinIO 2025-01-20 writes it. A
+ * service account becomes an access key of its parent. The key always has a policy that allows only
+ * S3, so it cannot manage the parent's other keys or use rights that the parent gets outside S3.
  */
 public final class MinioExport {
     /** Keeps MinIO's {@code diagnostics} from hiding the built-in policy of that name. */
@@ -159,7 +159,10 @@ public final class MinioExport {
     }
 
     private IdentityPlan.Account addAccount(
-            String name, List<String> memberships, List<String> managed, Map<String, String> inline) {
+            String name,
+            List<String> memberships,
+            List<String> managed,
+            Map<String, String> inline) {
         var account =
                 new IdentityPlan.Account(name, memberships, managed, inline, new ArrayList<>());
         plan.accounts().add(account);
@@ -231,7 +234,8 @@ public final class MinioExport {
         }
         String name = parent + HOLDER_SUFFIX;
         if (users.has(name)) {
-            throw new IllegalArgumentException("it needs the user name " + name + ", which is taken");
+            throw new IllegalArgumentException(
+                    "it needs the user name " + name + ", which is taken");
         }
         MinioPolicy translated =
                 MinioPolicy.translate(inherited, MinioCaller.serviceAccount(parent, false));

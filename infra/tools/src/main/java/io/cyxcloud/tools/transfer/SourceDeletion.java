@@ -171,8 +171,8 @@ final class SourceDeletion {
                 below.stream()
                         .filter(one -> !one.marker())
                         .findFirst()
-                        .orElseThrow(
-                                () -> new OperatorException("no version is listed below its marker"));
+                        .orElseThrow(() ->
+                                new OperatorException("no version is listed below its marker"));
         if (!id.equals(hidden.id()) || !hidden.etag().equals(copied.listed().etag())) {
             throw new OperatorException(
                     "it was overwritten by version %s, which was not copied%s"
@@ -236,7 +236,8 @@ final class SourceDeletion {
     }
 
     private static S3Request conditional(Remote object, String entityTag) {
-        return object.request("DELETE", null).withHeaders(Map.of("if-match", '"' + entityTag + '"'));
+        return object.request("DELETE", null)
+                .withHeaders(Map.of("if-match", '"' + entityTag + '"'));
     }
 
     private Headers send(Remote object, S3Request delete) {

@@ -31,7 +31,9 @@ class MinioExportTest {
 
         IdentityPlan.Account bob = plan.accounts().getFirst();
         assertThat(bob.policies()).contains("minio-homes", "minio.2-homes", "minio.11-homes");
-        assertThat(bob.keys()).extracting(IdentityPlan.Key::accessKey).containsExactly("bob", "app");
+        assertThat(bob.keys())
+                .extracting(IdentityPlan.Key::accessKey)
+                .containsExactly("bob", "app");
         assertThat(plan.policies().values())
                 .allMatch(one -> one.length() <= EntityKind.POLICY.documentCharsMax());
     }

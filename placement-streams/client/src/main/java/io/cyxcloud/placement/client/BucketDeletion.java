@@ -59,7 +59,8 @@ final class BucketDeletion {
                         new BeginBucketDeletion(newId(), name, deletion, clock.millis()), deadline);
         return switch (started) {
             case BucketRejected rejected -> rejected;
-            case BucketDone(var row) -> decide(name, row.bucket(), deletion, historyFromMs, deadline);
+            case BucketDone(var row) ->
+                    decide(name, row.bucket(), deletion, historyFromMs, deadline);
         };
     }
 

@@ -65,9 +65,6 @@ import io.cyxcloud.placement.api.query.MetadataQuery.ListDeleted;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListPurges;
-import io.cyxcloud.placement.api.query.MetadataQuery.ListUploads;
-import io.cyxcloud.placement.api.query.MetadataQuery.ListVersions;
-import io.cyxcloud.placement.api.query.MetadataResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.AnnotationsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
@@ -391,7 +388,8 @@ public final class RoutedMetadata implements Metadata {
             List<BucketId> batch =
                     buckets.subList(at, Math.min(buckets.size(), at + FindStoredSize.BUCKETS_MAX));
             sum =
-                    merged.queryAllPartitions(
+                    merged
+                            .queryAllPartitions(
                                     partition -> new FindStoredSize(partition, batch),
                                     StoredSizeResponse.class,
                                     until)
@@ -405,7 +403,8 @@ public final class RoutedMetadata implements Metadata {
     @Override
     public RetainedHistory history() {
         List<HistoryResponse> retained =
-                merged.queryAllPartitions(FindHistory::new, HistoryResponse.class, Deadline.in(deadline));
+                merged.queryAllPartitions(
+                        FindHistory::new, HistoryResponse.class, Deadline.in(deadline));
         return new RetainedHistory(
                 retained.stream().mapToLong(HistoryResponse::fromMs).max().orElse(0),
                 retained.stream().mapToLong(HistoryResponse::historyWindowMs).min().orElse(0),
@@ -448,7 +447,9 @@ public final class RoutedMetadata implements Metadata {
     public ObjectPage list(ListQuery query) {
         Deadline until = Deadline.in(deadline);
         return inBucket(
-                query.bucket(), until, id -> merged.listOnce(ListObjects::new, with(query, id), until));
+                query.bucket(),
+                until,
+                id -> merged.listOnce(ListObjects::new, with(query, id), until));
     }
 
     @Override
@@ -485,7 +486,8 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public List<Long> deletionTimesMs(BucketId bucket) {
-        return merged.queryAllPartitions(
+        return merged
+                .queryAllPartitions(
                         partition -> new FindDeletionTimes(partition, bucket),
                         DeletionTimesResponse.class,
                         Deadline.in(deadline))

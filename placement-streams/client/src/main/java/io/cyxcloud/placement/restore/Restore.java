@@ -4,7 +4,6 @@ import io.cyxcloud.placement.restore.core.KeyChange;
 import io.cyxcloud.placement.restore.core.ListingDiff;
 import java.util.List;
 
-
 /** Finds changes of a bucket page by page, and undoes them. Blocking and thread-safe. */
 public sealed interface Restore permits PointInTimeRestore, Undeletion {
     /** Returns a page of the changes, for the keys that have a prefix and follow a key. */

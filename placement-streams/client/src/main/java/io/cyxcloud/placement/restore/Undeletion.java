@@ -178,7 +178,8 @@ public final class Undeletion implements Restore {
         while (next != null) {
             VersionRow version = next.version();
             if (version == null) {
-                steps.add(impossible(change, "a purge of the key has removed its deleted versions"));
+                steps.add(
+                        impossible(change, "a purge of the key has removed its deleted versions"));
                 break;
             }
             RestoreStep step = undoVersion(change, next, version, guard, quotas, dryRun);
@@ -258,7 +259,9 @@ public final class Undeletion implements Restore {
                 return reply;
             }
             deleted = below(key, version.sequence() + 1);
-            if (deleted == null || deleted.row() == null || !deleted.row().id().equals(version.id())) {
+            if (deleted == null
+                    || deleted.row() == null
+                    || !deleted.row().id().equals(version.id())) {
                 return reply;
             }
         }
@@ -269,7 +272,10 @@ public final class Undeletion implements Restore {
         var id = new CommandId(ids.get());
         var position =
                 new WriteCondition.Imported(
-                        null, "", null, new ReplicaOrigin(version.sequence(), version.name(), true));
+                        null,
+                        "",
+                        null,
+                        new ReplicaOrigin(version.sequence(), version.name(), true));
         ObjectRow past = deleted.row();
         if (past == null) {
             return new DeleteObject(

@@ -38,8 +38,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Connects {@link ChunkDecider} and {@link CopyTables} to the tables of one chunk partition.
- * Punctuators run garbage collection, disk scans and the {@link QuorumWatch} in small steps. The wall clock schedules those
- * steps and timestamps outgoing records, but is never stored. Confined to the task's thread.
+ * Punctuators run garbage collection, disk scans and the {@link QuorumWatch} in small steps. The
+ * wall clock schedules those steps and timestamps outgoing records, but is never stored. Confined
+ * to the task's thread.
  */
 public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     /** At about 10 ms per step, this scans 5,000 chunks per second alongside regular writes. */

@@ -149,7 +149,8 @@ public final class VersionTables {
             Stream<ObjectRow> deleted =
                     deletions
                             .namedBy(purge)
-                            .filter(row -> past.stream().noneMatch(one -> one.id().equals(row.id())));
+                            .filter(row ->
+                                    past.stream().noneMatch(one -> one.id().equals(row.id())));
             return new KeyHistory(
                     Stream.concat(past.stream(), deleted).toList(),
                     Set.of(),

@@ -142,7 +142,12 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                                         apply(partition, new IdleTick(command()))));
         buckets =
                 FoldTask.of(
-                        directory, AggregateKind.BUCKETS, served, limits, 0, List.of(bucketCommands));
+                        directory,
+                        AggregateKind.BUCKETS,
+                        served,
+                        limits,
+                        0,
+                        List.of(bucketCommands));
         metadata = new RoutedMetadata(queries, this, Duration.ofMinutes(1));
         purges = new PurgeClient(queries, Duration.ofMinutes(1));
         bucket = Given.BUCKET;

@@ -248,7 +248,8 @@ class UndeletionTest {
     void bucketComesBackWithItsSettingsButWithoutReplication() {
         setVersioning(BucketVersioning.ENABLED);
         Bytes document = Bytes.copyOf(new byte[] {1});
-        var settings = List.of(BucketSetting.POLICY, BucketSetting.QUOTA, BucketSetting.REPLICATION);
+        var settings =
+                List.of(BucketSetting.POLICY, BucketSetting.QUOTA, BucketSetting.REPLICATION);
         for (BucketSetting setting : settings) {
             var _ =
                     metadata.execute(
@@ -283,12 +284,7 @@ class UndeletionTest {
         var _ =
                 metadata.execute(
                         new CreateBucket(
-                                at.command(),
-                                "c",
-                                new BucketId(new UUID(8, 8)),
-                                "o",
-                                "",
-                                1));
+                                at.command(), "c", new BucketId(new UUID(8, 8)), "o", "", 1));
         assertRejected(undeleteBucket(first, 1), Rejection.TOO_MANY_BUCKETS);
         assertThat(undeleteBucket(first, 2)).isInstanceOf(BucketDone.class);
         var _ = deleteBucket();
@@ -302,8 +298,7 @@ class UndeletionTest {
         var deletion = new DeletionId(new UUID(9, 9));
         var _ =
                 metadata.execute(
-                        new BucketCommand.BeginBucketDeletion(
-                                at.command(), "b", deletion, 1));
+                        new BucketCommand.BeginBucketDeletion(at.command(), "b", deletion, 1));
         long laterMs = first.deletedMs() + 1;
         var _ =
                 metadata.execute(
@@ -411,9 +406,7 @@ class UndeletionTest {
     }
 
     private void setVersioning(BucketVersioning mode) {
-        var _ =
-                metadata.execute(
-                        new SetBucketVersioning(at.command(), "b", mode, 1, BUCKET));
+        var _ = metadata.execute(new SetBucketVersioning(at.command(), "b", mode, 1, BUCKET));
     }
 
     private DeletedBucket deleteBucket() {

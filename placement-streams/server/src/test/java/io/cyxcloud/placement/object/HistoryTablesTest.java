@@ -51,7 +51,13 @@ class HistoryTablesTest {
         apply(
                 500,
                 new PurgeObject(
-                        Given.command(2), Given.BUCKET, "a", null, "", false, RequestOrigin.UNKNOWN));
+                        Given.command(2),
+                        Given.BUCKET,
+                        "a",
+                        null,
+                        "",
+                        false,
+                        RequestOrigin.UNKNOWN));
         for (long modifiedMs : List.of(500L, 501L)) {
             ObjectCommand command =
                     CommitObject.withoutAnnotations(

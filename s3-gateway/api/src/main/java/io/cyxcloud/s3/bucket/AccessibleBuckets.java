@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the buckets that a caller owns or may use, sorted by name. It merges the caller's own
- * buckets, those that name it or its account, and those that its identity policies may cover.
- * Other buckets cost nothing. Used by one thread.
+ * buckets, those that name it or its account, and those that its identity policies may cover. Other
+ * buckets cost nothing. Used by one thread.
  */
 final class AccessibleBuckets {
     /** The number of buckets whose policies are read concurrently. */

@@ -257,7 +257,8 @@ class RequestConditionValuesTest {
         GlobalConditionValues values =
                 new GlobalConditionValues(
                         RequestHead.of("GET", "/", Headers.of(Map.of())),
-                        new Requester("id", "id", "bob", "", IdentityPolicies.NONE, labels, 0, false),
+                        new Requester(
+                                "id", "id", "bob", "", IdentityPolicies.NONE, labels, 0, false),
                         new Peer("10.0.0.1", false),
                         0);
         assertThat(values.find(ConditionKey.PRINCIPAL_TAG, "team")).isEqualTo("x");

@@ -74,7 +74,8 @@ class AccessKeyLimitsTest {
                         new Session(isRole ? "role" : "", "name", source, 0),
                         Long.MAX_VALUE,
                         isRole ? ALL : "");
-        return credentials.require("TEMP", new SessionTokens(secrets).encrypt("TEMP", token), nowMs);
+        return credentials.require(
+                "TEMP", new SessionTokens(secrets).encrypt("TEMP", token), nowMs);
     }
 
     private static Verdict verdict(Credential credential, String action) {
@@ -84,7 +85,8 @@ class AccessKeyLimitsTest {
     @ParameterizedTest
     @ValueSource(strings = {"key", "session", "role"})
     void thePolicyDeniesWhatItDoesNotAllowAndGrantsNothing(String kind) {
-        Credential reader = credential(kind, new KeyLimits(ALL.replace("[\"*", "[\"s3:Get*"), 0), 0);
+        Credential reader =
+                credential(kind, new KeyLimits(ALL.replace("[\"*", "[\"s3:Get*"), 0), 0);
         assertThat(verdict(reader, "s3:getobject")).isEqualTo(Verdict.NO_MATCH);
         assertThat(verdict(reader, "s3:putobject")).isEqualTo(Verdict.DENIED);
         assertThat(credentials.expiresMs(reader)).isEqualTo(Long.MAX_VALUE);

@@ -50,9 +50,9 @@ public record RemoteBucket(RawS3Client client, String name, boolean versioned, b
     }
 
     /**
-     * Confines the client of a CyxCloud cluster to the buckets of root's account, if its key belongs
-     * to that account. Such a key could otherwise write to a bucket that a tenant has created under
-     * the expected name.
+     * Confines the client of a CyxCloud cluster to the buckets of root's account, if its key
+     * belongs to that account. Such a key could otherwise write to a bucket that a tenant has
+     * created under the expected name.
      */
     public void confineToRootsAccount() throws IOException {
         XmlElement owner;

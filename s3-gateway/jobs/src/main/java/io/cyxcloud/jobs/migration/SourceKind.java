@@ -38,7 +38,8 @@ enum SourceKind {
 
     /**
      * MinIO rejects a dot segment in a parameter with its own error code, before it checks any
-     * permission. Unlike a header or an admin path, that passes every proxy that S3 clients can use.
+     * permission. Unlike a header or an admin path, that passes every proxy that S3 clients can
+     * use.
      */
     private static boolean respondsAsMinio(RemoteBucket source) throws IOException {
         S3Request listing =

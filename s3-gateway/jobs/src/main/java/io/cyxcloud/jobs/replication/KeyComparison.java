@@ -78,7 +78,9 @@ final class KeyComparison {
         return twin != null && keepsIds && existsHere(twin) ? null : twin;
     }
 
-    /** An id that both sides have belongs to an original and its replica, however alike others are. */
+    /**
+     * An id that both sides have belongs to an original and its replica, however alike others are.
+     */
     private boolean existsHere(String id) {
         FoundVersion found =
                 link.metadata().find(link.bucket().bucket(), key, VersionName.parse(id));

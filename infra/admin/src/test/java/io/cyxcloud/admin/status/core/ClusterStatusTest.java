@@ -154,8 +154,8 @@ class ClusterStatusTest {
     }
 
     /**
-     * Each letter is a disk's machine, and a capital letter is a silent disk. The first disks have one
-     * shard of 10 bytes each, and all have 60 of 1,000 bytes free.
+     * Each letter is a disk's machine, and a capital letter is a silent disk. The first disks have
+     * one shard of 10 bytes each, and all have 60 of 1,000 bytes free.
      */
     private ClusterStatus status(String disks, int k, int m, int shards) {
         List<DiskStatus> nodes = new ArrayList<>();

@@ -56,7 +56,8 @@ class LogRedundancyTest {
                                     true);
                         })
                         .toList();
-        Set<Integer> all = IntStream.range(0, machines.length()).boxed().collect(Collectors.toSet());
+        Set<Integer> all =
+                IntStream.range(0, machines.length()).boxed().collect(Collectors.toSet());
         Set<Integer> live =
                 all.stream().filter(id -> replicas.get(id).live()).collect(Collectors.toSet());
         return new LogRedundancy(

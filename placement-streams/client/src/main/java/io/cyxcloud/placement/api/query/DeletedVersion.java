@@ -6,7 +6,6 @@ import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.VersionRow;
 import org.jspecify.annotations.Nullable;
 
-
 /**
  * A version that was deleted by its id: an object, a delete marker, or neither if a purge of the
  * key has removed it from the history since.

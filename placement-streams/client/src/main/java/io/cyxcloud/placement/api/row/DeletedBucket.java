@@ -4,7 +4,6 @@ import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.value.DeletionId;
 import java.util.List;
 
-
 /**
  * A deleted bucket that can be brought back.
  *

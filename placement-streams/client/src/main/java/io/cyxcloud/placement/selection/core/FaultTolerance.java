@@ -55,7 +55,9 @@ public record FaultTolerance(
             for (DiskTree rack : datacenter.children()) {
                 inRacks.add(Math.min(rackShardsMax, rack.slots(limits)));
                 // A rack gets more than its even share while other racks are down.
-                rack.children().forEach(machine -> inMachines.add(Math.min(shards, machine.slots(limits))));
+                rack.children()
+                        .forEach(
+                                machine -> inMachines.add(Math.min(shards, machine.slots(limits))));
             }
         }
         return new FaultTolerance(

@@ -131,7 +131,9 @@ public record Protection(
         return kind.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Writers exceed the limits of racks and datacenters if they must, but not that of machines. */
+    /**
+     * Writers exceed the limits of racks and datacenters if they must, but not that of machines.
+     */
     private static int writesSurvive(
             DiskTree members, FailureDomain kind, int quorum, int perMachineMax) {
         SpreadLimits limits = SpreadLimits.NONE.with(FailureDomain.MACHINE, perMachineMax);
@@ -141,7 +143,8 @@ public record Protection(
                     members.domains(kind).stream().map(domain -> domain.slots(limits)).toList(),
                     spareSlots);
         }
-        // A machine loses slots only after its surplus disks, so the smallest machines are the worst
+        // A machine loses slots only after its surplus disks, so the smallest machines are the
+        // worst
         // case.
         List<Integer> slotsLost = new ArrayList<>();
         members.domains(FailureDomain.MACHINE).stream()

@@ -11,10 +11,10 @@ import java.util.List;
  * Derives the {@link SpreadLimits} of a chunk. They follow from the chunk's scheme and the
  * cluster's members, so they tighten as the cluster grows.
  *
- * <p>A machine holds no more shards than a write can do without. If the members are too few for that,
- * its limit is the lowest that lets the chunk be placed. Racks and datacenters follow the same rule
- * for the schemes that STANDARD uses instead of RS(10,4), if there are at least three of them.
- * Otherwise racks have no limit, and datacenters have the class's own.
+ * <p>A machine holds no more shards than a write can do without. If the members are too few for
+ * that, its limit is the lowest that lets the chunk be placed. Racks and datacenters follow the
+ * same rule for the schemes that STANDARD uses instead of RS(10,4), if there are at least three of
+ * them. Otherwise racks have no limit, and datacenters have the class's own.
  */
 public final class SpreadRules {
     /** With fewer domains of a kind, losing one leaves no majority. */

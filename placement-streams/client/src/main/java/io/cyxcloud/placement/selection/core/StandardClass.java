@@ -17,10 +17,10 @@ import java.util.function.Predicate;
 /**
  * Chooses STANDARD's scheme for the members of a cluster. All methods are pure.
  *
- * <p>It is RS(10,4) if that can be placed and, unless there is only one machine, writes continue after
- * the loss of any machine. Otherwise it is the Reed-Solomon scheme with the least overhead that keeps
- * a write quorum after the loss of one of the widest failure domains of which there are at least
- * three. With two machines, each must also hold enough shards to read everything.
+ * <p>It is RS(10,4) if that can be placed and, unless there is only one machine, writes continue
+ * after the loss of any machine. Otherwise it is the Reed-Solomon scheme with the least overhead
+ * that keeps a write quorum after the loss of one of the widest failure domains of which there are
+ * at least three. With two machines, each must also hold enough shards to read everything.
  */
 public final class StandardClass {
     public static final int DATA_SHARDS_MAX = 10;
@@ -68,7 +68,9 @@ public final class StandardClass {
                 .toList();
     }
 
-    /** Returns how many shards of a new chunk the given disks can store within the machines' limit. */
+    /**
+     * Returns how many shards of a new chunk the given disks can store within the machines' limit.
+     */
     public static int storableShards(ClusterMap map, Predicate<DiskInfo> accepting) {
         int perMachineMax = SpreadRules.limits(map, of(map)).machine();
         return DiskTree.of(map.disks().stream().filter(accepting).toList())

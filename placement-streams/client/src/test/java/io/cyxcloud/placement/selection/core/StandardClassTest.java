@@ -50,7 +50,11 @@ class StandardClassTest {
         for (int machine = 0; machine < diskCounts.length; machine++) {
             for (int disk = 0; disk < diskCounts[machine]; disk++) {
                 disks.add(
-                        disk(machine, disk, new DiskLocation("dc", "r", "m" + machine, ""), DISK_BYTES));
+                        disk(
+                                machine,
+                                disk,
+                                new DiskLocation("dc", "r", "m" + machine, ""),
+                                DISK_BYTES));
             }
         }
         return disks;
@@ -245,11 +249,14 @@ class StandardClassTest {
         return (PlacementChoice.Chosen) Placement.over(map).choose(chunk, storageClass);
     }
 
-    /** Returns the shards that a writer can store: on any accepting disk, within the machine limit. */
+    /**
+     * Returns the shards that a writer can store: on any accepting disk, within the machine limit.
+     */
     private static long storable(PlacementChoice.Chosen chosen) {
         return Stream.concat(chosen.disks().stream(), chosen.alternates().stream())
                 .filter(node -> node.health().acceptsShards())
-                .collect(Collectors.groupingBy(FailureDomain.MACHINE::nameOf, Collectors.counting()))
+                .collect(
+                        Collectors.groupingBy(FailureDomain.MACHINE::nameOf, Collectors.counting()))
                 .values()
                 .stream()
                 .mapToLong(count -> Math.min(count, chosen.limits().machine()))

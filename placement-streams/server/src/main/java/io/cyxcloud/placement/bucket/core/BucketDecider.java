@@ -92,7 +92,8 @@ public final class BucketDecider {
         }
         return switch (command) {
             case SaveJob _ -> throw new IllegalArgumentException("JobDecider decides jobs");
-            case CreateBucket _, UndeleteBucket _ -> rejected(Rejection.BUCKET_EXISTS, command.name());
+            case CreateBucket _, UndeleteBucket _ ->
+                    rejected(Rejection.BUCKET_EXISTS, command.name());
             case ConfigureBucket configure -> configure(row, configure);
             case SetBucketVersioning set -> setVersioning(row, set);
             case SetObjectLock set -> setObjectLock(row, set);

@@ -118,7 +118,8 @@ public final class ObjectDecider {
         if (newest != null && newest.lastCommand().equals(command.commandId())) {
             return Decision.reply(replyToRetry(state, newest));
         }
-        if (state.fence() != null && !(command instanceof RelocateData || command instanceof PurgeObject)) {
+        if (state.fence() != null
+                && !(command instanceof RelocateData || command instanceof PurgeObject)) {
             return rejected(
                     Rejection.BUCKET_FENCED,
                     "the bucket is fenced by deletion " + state.fence().deletion());

@@ -107,8 +107,8 @@ public final class ReplicationDecider {
     }
 
     /**
-     * Moves the version that a decision creates to the position of its original, if it is a
-     * replica or undeleted. It keeps its own id, which must be unique in this cluster.
+     * Moves the version that a decision creates to the position of its original, if it is a replica
+     * or undeleted. It keeps its own id, which must be unique in this cluster.
      */
     static Decision<ObjectEvent, ObjectReply> placeReplica(
             ObjectState state, ForKey command, Decision<ObjectEvent, ObjectReply> decision) {

@@ -39,7 +39,10 @@ class ChunkTallyTest {
                                         new DiskInfo(
                                                 disk(i),
                                                 new DiskLocation(
-                                                        "dc", "r", machines.substring(i, i + 1), ""),
+                                                        "dc",
+                                                        "r",
+                                                        machines.substring(i, i + 1),
+                                                        ""),
                                                 new DiskEndpoint("h", 1),
                                                 1,
                                                 DiskHealth.HEALTHY))

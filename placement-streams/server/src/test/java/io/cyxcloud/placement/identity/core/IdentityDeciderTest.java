@@ -54,8 +54,7 @@ class IdentityDeciderTest {
     private IdentityReply when(IdentityCommand.ForUser command) {
         Decision<IdentityEvent, IdentityReply> decision =
                 IdentityDecider.decide(
-                        new IdentityState(
-                                previousReply, user, accessKeyTaken, count, hasPolicies),
+                        new IdentityState(previousReply, user, accessKeyTaken, count, hasPolicies),
                         command);
         for (IdentityEvent event : decision.events()) {
             user = IdentityFold.apply(user, (IdentityEvent.ForUser) event).orElse(null);

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>An identity Allow, in the requester's account or where it {@linkplain
  *       IdentityPolicies#reachesOtherAccount reaches another}.
  *   <li>A grant to the requester or to everyone, from the bucket policy or an ACL.
- *   <li>A right of the requester's account, as an owner or by a grant. A member can use such a right
- *       only with an identity Allow.
+ *   <li>A right of the requester's account, as an owner or by a grant. A member can use such a
+ *       right only with an identity Allow.
  * </ul>
  *
  * <p>The ACL of an object or upload is evaluated after its lookup. Before that, a request passes if

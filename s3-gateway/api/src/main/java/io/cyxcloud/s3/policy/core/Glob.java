@@ -93,6 +93,9 @@ public final class Glob {
 
     /** Returns whether the pattern matches all texts with a prefix, none of them, or maybe some. */
     Match matchesAllWith(String prefix) {
+        if (encoded != null) {
+            return encoded.matchesAllWith(encode(prefix));
+        }
         if (pattern.endsWith("*") && isWildcard(pattern.length() - 1, '*') && matches(prefix)) {
             return Match.YES;
         }

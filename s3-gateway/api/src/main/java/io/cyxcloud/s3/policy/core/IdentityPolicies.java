@@ -1,8 +1,8 @@
 package io.cyxcloud.s3.policy.core;
 
-import java.util.Locale;
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -37,8 +37,7 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
             return this;
         }
         return new IdentityPolicies(
-                statements,
-                Stream.concat(restrictions.stream(), more.stream()).toList());
+                statements, Stream.concat(restrictions.stream(), more.stream()).toList());
     }
 
     /**
@@ -89,7 +88,8 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
      */
     public boolean reachesOtherAccount(String action, String resource, ConditionValues values) {
         return statements.stream()
-                        .anyMatch(one -> one.allow() && one.coversLiterally(action, resource, values))
+                        .anyMatch(
+                                one -> one.allow() && one.coversLiterally(action, resource, values))
                 || (evaluate(statements, ALL_ACCOUNTS, resource, values) == Verdict.ALLOWED
                         && restrictions.stream()
                                 .noneMatch(one ->

@@ -87,7 +87,8 @@ record Principals(boolean wildcard, List<Named> named) {
      * Returns whether a grant to these principals applies to the requester.
      *
      * @param actsForAccount whether a grant to the requester's account counts
-     * @param heldName whether the requester, if it is a member, had its name when the policy was set
+     * @param heldName whether the requester, if it is a member, had its name when the policy was
+     *     set
      */
     boolean grantsTo(Requester requester, boolean actsForAccount, boolean heldName) {
         boolean byName = heldName || !requester.isMember();

@@ -43,7 +43,8 @@ public record Statement(
 
     /**
      * Returns whether the statement's principals include the requester. The exemption from a Deny
-     * is a grant, which an account does not pass on. {@link Principals#grantsTo} has the parameters.
+     * is a grant, which an account does not pass on. {@link Principals#grantsTo} has the
+     * parameters.
      */
     boolean concerns(Requester requester, boolean actsForAccount, boolean heldName) {
         if (inverted.principal) {

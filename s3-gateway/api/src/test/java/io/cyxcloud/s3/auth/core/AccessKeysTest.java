@@ -76,14 +76,16 @@ class AccessKeysTest {
         Credential alice = Credential.user("KEY1", "secret", "owner-1", "alice", "Alice A.");
         assertThat(keys.policiesSinceMs(alice)).isEqualTo(1);
         EntityRow policy = EntityRow.of(Entity.policy("p"), "1", "", "{}", 0);
-        EntityRow group = EntityRow.of(Entity.group("g"), "2", "", "", 0).withAttached(List.of("p"));
-        EntityRow user = EntityRow.of(Entity.user("alice"), "3", "", "", 0).withGroups(List.of("g"));
+        EntityRow group =
+                EntityRow.of(Entity.group("g"), "2", "", "", 0).withAttached(List.of("p"));
+        EntityRow user =
+                EntityRow.of(Entity.user("alice"), "3", "", "", 0).withGroups(List.of("g"));
         long atMs = 10;
         for (EntityRow row : List.of(user, group, policy)) {
             keys.apply(new IdentityEvent.EntityChanged(COMMAND, row, ++atMs));
             assertThat(keys.policiesSinceMs(alice)).isEqualTo(atMs);
         }
-        keys.apply(new UserCreated(COMMAND, "bob", "Bob", "owner-2", 20));
+        keys.apply(new UserCreated(COMMAND, "bob", "Bob", "owner-2", true, 20));
         assertThat(keys.policiesSinceMs(alice)).isEqualTo(atMs);
         // Losing the last policy may lift a Deny.
         keys.apply(new IdentityEvent.EntityDeleted(COMMAND, user.entity(), 30));
@@ -106,9 +108,7 @@ class AccessKeysTest {
                 .isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> keys.apply(new AccessKeyDeleted(COMMAND, "alice", "KEY2", 4)))
                 .isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(() ->
-                        keys.apply(
-                                created("bob", "owner-2")))
+        assertThatThrownBy(() -> keys.apply(created("bob", "owner-2")))
                 .isInstanceOf(IllegalStateException.class);
     }
 

@@ -128,7 +128,8 @@ class BucketAccessTest {
             String action,
             boolean allowed) {
         PolicyRequest request = request(sender, identity, action);
-        var acls = new BucketAcls(id(owner), Ownership.OBJECT_WRITER, Acl.ofOwner(id(owner)), false);
+        var acls =
+                new BucketAcls(id(owner), Ownership.OBJECT_WRITER, Acl.ofOwner(id(owner)), false);
         var acl =
                 new Acl(id(objectOwner), List.of(new Grant(id(grantee), Permission.FULL_CONTROL)));
         boolean inAccount = id(owner).equals(request.requester().account());
@@ -182,7 +183,10 @@ class BucketAccessTest {
                         sender.equals("root"));
         // Every variable expands to the bucket's name.
         return new PolicyRequest(
-                requester, action, PolicyRequest.arn(action.onObject() ? "bkt/k" : "bkt"), (_, _) -> "bkt");
+                requester,
+                action,
+                PolicyRequest.arn(action.onObject() ? "bkt/k" : "bkt"),
+                (_, _) -> "bkt");
     }
 
     /** Parses the name of a built-in policy, or an effect on all S3 actions and its resources. */
@@ -196,7 +200,8 @@ class BucketAccessTest {
                 IdentityPolicyParser.parse(
                         "{'Version':'2012-10-17','Statement':{'Effect':'%s','Action':'s3:*','Resource':['%s']}}"
                                 .formatted(words[0], resources)
-                                .replace('\'', '"')), List.of());
+                                .replace('\'', '"')),
+                List.of());
     }
 
     /** Parses an effect, or Not for a Deny with NotPrincipal, and a principal. */

@@ -91,7 +91,8 @@ public record MergedListing(
     }
 
     /** Returns whether a purge withholds the source's object, or may empty its common prefix. */
-    private static boolean isWithheld(@Nullable Item<ListedObject> remote, Item<ListedObject> purge) {
+    private static boolean isWithheld(
+            @Nullable Item<ListedObject> remote, Item<ListedObject> purge) {
         if (remote == null) {
             return false;
         }

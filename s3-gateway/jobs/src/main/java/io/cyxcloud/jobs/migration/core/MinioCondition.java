@@ -85,7 +85,9 @@ record MinioCondition(String operator, String key, List<String> values) {
 
     /** Returns the values as our policies write them. */
     List<String> valuesHere() {
-        return operator.contains("Like") ? values.stream().map(MinioResources::bytewise).toList() : values;
+        return operator.contains("Like")
+                ? values.stream().map(MinioResources::bytewise).toList()
+                : values;
     }
 
     private Translation translateKey(String action, MinioCaller caller) {

@@ -24,10 +24,14 @@ public final class OwnGateway {
     public static RawS3Client open(CyxConfig config, RootCredentials root, URI endpoint) {
         String certificate = config.gateway().tlsCertificate();
         return RawS3Client.ofGateway(
-                endpoint,
-                new RequestSigner(
-                        root.accessKey(), root.secret(), null, config.gateway().region(), "s3"),
-                certificate.isEmpty() ? null : Path.of(certificate))
+                        endpoint,
+                        new RequestSigner(
+                                root.accessKey(),
+                                root.secret(),
+                                null,
+                                config.gateway().region(),
+                                "s3"),
+                        certificate.isEmpty() ? null : Path.of(certificate))
                 .sending(RequestAuthorizer.INTERNAL_HEADER, "true");
     }
 }

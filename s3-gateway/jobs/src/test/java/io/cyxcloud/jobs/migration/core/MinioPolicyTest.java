@@ -198,7 +198,8 @@ class MinioPolicyTest {
         assertThat(allows(policy.document(), request)).isTrue();
         for (String operation : operations.split(" ", -1)) {
             assertThat(allows(policy.document(), request + " OPERATION=" + operation)).isFalse();
-            assertThat(policy.losses()).anyMatch(loss -> loss.matches(".* " + operation + "[,:].*"));
+            assertThat(policy.losses())
+                    .anyMatch(loss -> loss.matches(".* " + operation + "[,:].*"));
         }
     }
 

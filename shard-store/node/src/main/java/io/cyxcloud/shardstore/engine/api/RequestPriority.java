@@ -34,8 +34,8 @@ public final class RequestPriority {
     /**
      * Delays the result of a background write, so that its sender waits as after {@link
      * #yieldAfterStep} while concurrent writes still share their syncs. A failure is not delayed.
-     * The wait ends a second after the write began, because writers stop waiting for a machine that is
-     * silent for two.
+     * The wait ends a second after the write began, because writers stop waiting for a machine that
+     * is silent for two.
      */
     public <T> CompletableFuture<T> yieldAfterWrite(long startNanos, CompletableFuture<T> write) {
         return write.thenApplyAsync(result -> result, reply -> replyAfterYield(startNanos, reply));
