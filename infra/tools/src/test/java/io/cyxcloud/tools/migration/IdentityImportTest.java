@@ -108,7 +108,16 @@ class IdentityImportTest implements AdminClient {
                         .map(id -> new UserApi.Key(id, AccessKeyStatus.ACTIVE, 0, 0, false))
                         .toList();
         return new UserApi.User(
-                "bob", displayName, "", 0, keys, new UserApi.UserQuota(0, 0, 0), "", null, null);
+                "bob",
+                displayName,
+                "",
+                false,
+                0,
+                keys,
+                new UserApi.UserQuota(0, 0, 0),
+                "",
+                null,
+                null);
     }
 
     @Override

@@ -26,6 +26,7 @@ import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.client.QuotaDocument;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.placement.restore.Point;
+import io.cyxcloud.placement.restore.PointInTimeRestore;
 import io.cyxcloud.placement.restore.Restore;
 import io.cyxcloud.placement.restore.RestoreStep.Outcome;
 import io.cyxcloud.s3.quota.QuotaEnforcer;

@@ -36,6 +36,7 @@ class EveryKeyTest {
         "Resource,    b/?,       '',  false, true",
         "Resource,    b/*.key,   a/,  false, true",
         "Resource,    b/a/${*},  a/,  false, true",
+        "Resource,    b/${byte}?x/k, éx/, false, true",
         "Resource,    b/a,       a/,  false, false",
         "Resource,    b/c/*,     a/,  false, false",
         "Resource,    b/${*}/*,  a/,  false, false",
