@@ -12,6 +12,7 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.SecretCipher;
+import io.cyxcloud.s3.auth.RequestAuthorizer;
 import io.cyxcloud.s3.auth.core.AccessKeys;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
@@ -584,6 +585,17 @@ class IamIT {
                                         assertThat(e.awsErrorDetails().errorCode())
                                                 .isEqualTo("InvalidToken"));
             }
+        }
+    }
+
+    @Test
+    void rootsSessionCannotMarkARequestAsTheClustersOwn() {
+        try (StsClient sts = sts(AwsBasicCredentials.create(ROOT.accessKey(), ROOT.secretKey()));
+                S3Client s3 = s3(sts.getSessionToken().credentials())) {
+            s3.listBuckets();
+            String marker = RequestAuthorizer.INTERNAL_HEADER;
+            LoopbackGateway.denied(() ->
+                    s3.listBuckets(b -> b.overrideConfiguration(o -> o.putHeader(marker, "true"))));
         }
     }
 

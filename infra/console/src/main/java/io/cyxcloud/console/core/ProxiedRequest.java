@@ -4,6 +4,7 @@ import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.UriCodec;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,10 @@ public record ProxiedRequest(
                     "x-amz-trailer",
                     "x-cyx-csrf");
 
+    /** These mark the cluster's own work. The gateway also reads them from the query. */
+    private static final Set<String> CLUSTER_HEADERS =
+            Set.of("x-cyx-internal", "x-cyx-migration");
+
     /** Throws {@link S3Exception} unless this is a request to S3, as opposed to IAM or STS. */
     public ProxiedRequest {
         if (!METHODS.contains(method)) {
@@ -59,6 +64,13 @@ public record ProxiedRequest(
         }
         if (!bucket.matches("|[A-Za-z0-9][\\w.-]{0,254}")) {
             throw S3Error.INVALID_BUCKET_NAME.failure();
+        }
+        query.parameters().forEach(one -> checkName(one.name().toLowerCase(Locale.ROOT)));
+    }
+
+    private static void checkName(String name) {
+        if (CLUSTER_HEADERS.contains(name)) {
+            throw S3Error.ACCESS_DENIED.failure("The console does not send " + name + ".");
         }
     }
 
@@ -81,8 +93,12 @@ public record ProxiedRequest(
                 "1".equals(all.first("_preview")));
     }
 
-    /** Returns whether a request header is passed to S3, given its name in lower case. */
+    /**
+     * Returns whether a request header is passed to S3, given its name in lower case. Throws {@link
+     * S3Exception} if it marks the cluster's own work.
+     */
     public static boolean forwards(String header) {
+        checkName(header);
         return HEADERS.contains(header)
                 || ((header.startsWith("x-amz-") || header.startsWith("x-cyx-"))
                         && !RESERVED_HEADERS.contains(header));

@@ -3,8 +3,10 @@ package io.cyxcloud.console.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.s3.auth.RequestAuthorizer;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.proxy.ReportedClients;
+import io.cyxcloud.s3.request.ReadThrough;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -90,6 +92,17 @@ class ProxyRulesTest {
     void onlyRequestsToS3AreRelayed(String method, String query) {
         assertThatThrownBy(() -> ProxiedRequest.parse(method, query))
                 .isInstanceOf(S3Exception.class);
+    }
+
+    @Test
+    void aBrowserCannotMarkARequestAsTheClustersOwn() {
+        for (String name : List.of(RequestAuthorizer.INTERNAL_HEADER, ReadThrough.HEADER)) {
+            assertThatThrownBy(() -> ProxiedRequest.forwards(name)).hasMessageContaining(name);
+            for (String parameter : List.of(name, name.replace("x-", "%58-"))) {
+                assertThatThrownBy(() -> ProxiedRequest.parse("GET", "_bucket=b&" + parameter))
+                        .hasMessageContaining(name);
+            }
+        }
     }
 
     @Test

@@ -95,6 +95,7 @@ public record RequestAuthorizer(
     /**
      * Returns whether this is a request of the cluster's own work. Only a Version 4 signature in a
      * header counts: the holder of a form or a Version 2 URL could add the marker to the query.
+     * Root's temporary credentials do not count either.
      *
      * @throws io.cyxcloud.s3.protocol.core.S3Exception if {@link #INTERNAL_HEADER} is misused
      */
@@ -106,6 +107,7 @@ public record RequestAuthorizer(
         if (value.equals("true")
                 && authentication instanceof Authentication.Signed signed
                 && signed.credential().root()
+                && signed.credential().session() == null
                 && signed.method().version() == SigningMethod.Version.V4
                 && signed.method().location() == SigningMethod.Location.HEADER) {
             return true;
