@@ -108,14 +108,24 @@ class AccessKeyLimitsTest {
         Credential unlimited = credential(kind, KeyLimits.NONE, 0);
         Credential restricted = credential(kind, new KeyLimits(ALL, 0), 0);
         Credential expiring = credential(kind, new KeyLimits("", EXPIRES_MS), 0);
-        for (String action :
-                "iam:createaccesskey iam:updateaccesskey admin:manageownkeys admin:createjointoken"
-                        .split(" ", -1)) {
+        String escapes =
+                """
+                iam:createaccesskey iam:updateaccesskey admin:manageownkeys admin:createjointoken
+                iam:createrole iam:updateassumerolepolicy iam:createpolicy iam:createpolicyversion
+                iam:deletepolicy iam:putuserpolicy iam:putgrouppolicy iam:putrolepolicy
+                iam:deleteuserpolicy iam:deletegrouppolicy iam:deleterolepolicy iam:attachuserpolicy
+                iam:attachgrouppolicy iam:attachrolepolicy iam:detachuserpolicy iam:detachrolepolicy
+                iam:addusertogroup iam:removeuserfromgroup iam:updateuser iam:taguser iam:untagrole
+                admin:startmigration admin:setreplicationtarget\
+                """;
+        for (String action : escapes.split("\\s+", -1)) {
             assertThat(verdict(unlimited, action)).isEqualTo(Verdict.NO_MATCH);
             assertThat(verdict(restricted, action)).isEqualTo(Verdict.DENIED);
             assertThat(verdict(expiring, action)).isEqualTo(Verdict.DENIED);
         }
-        for (String action : "admin:getstatus cyx:importobject sts:assumerole".split(" ", -1)) {
+        String others =
+                "admin:getstatus cyx:importobject sts:assumerole iam:getpolicy iam:deleteaccesskey";
+        for (String action : others.split(" ", -1)) {
             assertThat(verdict(expiring, action)).isEqualTo(Verdict.NO_MATCH);
         }
     }

@@ -11,14 +11,18 @@ import java.util.regex.Pattern;
  */
 final class KeyRestrictions {
     /**
-     * The actions that yield a credential without the key's limits. They are denied for every user,
+     * The actions that yield access without the key's limits. They are denied for every user,
      * because an administrator could create another administrator. A join token yields the root
+     * key. Any change of a policy, a membership, a path or a tag can add rights to another
+     * credential, or to a web identity. Migrations and replication act as root, and outlast the
      * key.
      */
     private static final String ESCAPES =
             """
-            "iam:CreateAccessKey", "iam:UpdateAccessKey", "admin:ManageOwnKeys",
-            "admin:CreateJoinToken"
+            "iam:CreateAccessKey", "admin:ManageOwnKeys", "admin:CreateJoinToken",
+            "iam:CreateRole", "iam:CreatePolicy*", "iam:Delete*Policy", "iam:Put*", "iam:Update*",
+            "iam:Attach*", "iam:Detach*", "iam:Add*", "iam:Remove*", "iam:Tag*", "iam:Untag*",
+            "admin:StartMigration", "admin:SetReplicationTarget"
             """;
 
     private static final List<Statement> NO_ESCAPES = allExcept(ESCAPES);
