@@ -13,6 +13,7 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.ingest.api.BodySink;
 import io.cyxcloud.placement.api.FoundVersion;
@@ -21,6 +22,8 @@ import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.api.query.ListedObject;
 import io.cyxcloud.placement.api.query.ObjectPage;
 import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.UploadsQuery;
+import io.cyxcloud.placement.client.QuotaDocument;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
 import io.cyxcloud.s3.protocol.core.Addressing;
 import io.cyxcloud.s3.protocol.core.Headers;
@@ -40,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -167,6 +171,50 @@ class ReadThroughTest implements ReadThrough.Source {
         assertThatThrownBy(() -> status("PUT", "plain?encryption", Map.of()))
                 .hasMessage("key absent does not exist");
         assertThat(pulled).containsExactly("plain");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POST,plain?uploads,", "PUT,plain?acl,", "PUT,plain,", "PUT,copy,live/plain"})
+    void aWriteWithABlockedAclPullsNothing(String method, String target, @Nullable String source)
+            throws IOException {
+        configure(
+                BucketSetting.OWNERSHIP_CONTROLS,
+                "<OwnershipControls><Rule><ObjectOwnership>ObjectWriter</ObjectOwnership></Rule></OwnershipControls>");
+        configure(
+                BucketSetting.PUBLIC_ACCESS_BLOCK,
+                "<PublicAccessBlockConfiguration><BlockPublicAcls>true</BlockPublicAcls></PublicAccessBlockConfiguration>");
+        Map<String, String> headers = new TreeMap<>(Map.of("x-amz-acl", "public-read"));
+        if (source != null) {
+            headers.put("x-amz-copy-source", source);
+        }
+        assertThat(status(method, target, headers)).isEqualTo(403);
+        assertThat(pulled).isEmpty();
+
+        headers.put("x-amz-acl", "private");
+        assertThat(status(method, target, headers)).isNotEqualTo(403);
+        assertThat(pulled).contains("plain");
+    }
+
+    @Test
+    void anUploadThatTheQuotaKeepsFromCompletingPullsNothingMore() throws IOException {
+        assertThat(status("POST", "plain?uploads", Map.of())).isEqualTo(200);
+        assertThat(pulled).containsExactly("plain");
+        Bytes full = QuotaDocument.of(new Quota(0, 1, 0));
+        metadata.execute(
+                new BucketCommand.ConfigureBucket(
+                        id(), "live", BucketSetting.QUOTA, full, 0, bucket));
+        var uploads = metadata.uploads(new UploadsQuery(bucket, "", "", "", null, 1));
+        body =
+                "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>e</ETag></Part></CompleteMultipartUpload>";
+        String target = "plain?uploadId=" + uploads.entries().getFirst().upload();
+        assertThat(status("POST", target, Map.of())).isEqualTo(403);
+        assertThat(pulled).containsExactly("plain");
+    }
+
+    private void configure(BucketSetting setting, String xml) {
+        Bytes document = Bytes.copyOf(xml.getBytes(UTF_8));
+        metadata.execute(
+                new BucketCommand.ConfigureBucket(id(), "live", setting, document, 0, bucket));
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.BucketSettingHandler;
 import io.cyxcloud.s3.request.OperationHandler;
+import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.S3ErrorMapper;
@@ -50,6 +51,13 @@ public final class PutAcl implements OperationHandler {
         BucketAcls acls = call.acls();
         String owner = acls.ownerOf(found.row().version().attributes().acl());
         Acl acl = requestedAcl(call, acls, owner);
+        if (ReadThrough.of(call).isPresent()) { // The command must name the id of the local copy.
+            ReadThrough.pull(call);
+            found = ObjectReads.lookup(call);
+            if (!acls.ownerOf(found.row().version().attributes().acl()).equals(owner)) {
+                throw S3Error.SLOW_DOWN.failure("The object was changed concurrently. Try again.");
+            }
+        }
         Backend backend = call.backend();
         var _ =
                 S3ErrorMapper.accepted(

@@ -36,11 +36,14 @@ final class BucketModes {
                     Operation.LIST_PARTS,
                     Operation.ABORT_MULTIPART_UPLOAD);
 
-    /** These writes pull the key themselves, once their body or copy source is authorized. */
+    /** These writes pull the key themselves, once they have passed their other checks. */
     private static final Set<Operation> PULLS_LATER =
             EnumSet.of(
                     Operation.PUT_OBJECT,
                     Operation.COPY_OBJECT,
+                    Operation.CREATE_MULTIPART_UPLOAD,
+                    Operation.COMPLETE_MULTIPART_UPLOAD,
+                    Operation.PUT_OBJECT_ACL,
                     Operation.DELETE_OBJECT,
                     Operation.OBJECT_TAGGING,
                     Operation.UPDATE_OBJECT_ENCRYPTION,

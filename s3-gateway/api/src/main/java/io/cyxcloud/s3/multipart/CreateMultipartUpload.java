@@ -15,6 +15,7 @@ import io.cyxcloud.s3.protocol.core.XmlWriter;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.ImportHeaders;
 import io.cyxcloud.s3.request.OperationHandler;
+import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.S3ErrorMapper;
@@ -39,6 +40,7 @@ public final class CreateMultipartUpload implements OperationHandler {
         Backend backend = key.backend(); // fails if the key does not exist
         // fail early if no part could be stored
         backend.writer().requireWritable(call.placement(attributes.storageClass()));
+        ReadThrough.pull(call);
         UploadId upload = backend.uploadId();
         ObjectReply.ObjectAccepted started =
                 S3ErrorMapper.accepted(

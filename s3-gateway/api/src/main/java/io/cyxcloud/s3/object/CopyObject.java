@@ -49,6 +49,7 @@ public final class CopyObject implements OperationHandler {
         WriteCondition condition = Parameters.writeCondition(call.headers());
         BucketId bucket = call.bucket();
         CopySource source = CopySupport.source(call);
+        var _ = ObjectAcls.ofNew(call); // Refuse a blocked ACL before the source is pulled.
         AnnotationCopy annotations = AnnotationCopy.find(call, source);
         VersionParameter.Found found = annotations.found();
         ObjectVersion from = found.row().version();
