@@ -3,6 +3,7 @@ package io.cyxcloud.admin.api;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.policy.core.AdminActions;
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import io.cyxcloud.s3.policy.core.GlobalConditionValues;
 import io.cyxcloud.s3.protocol.core.Headers;
@@ -108,6 +109,11 @@ public record Caller(
                                 .policies()
                                 .reachesOtherAccount(
                                         action.toLowerCase(Locale.ROOT), resource, values()));
+    }
+
+    /** Returns whether the caller is root, or has {@link AdminActions#ACCESS_ALL_ACCOUNTS}. */
+    public boolean reachesAllAccounts(String resource) {
+        return credential.root() || credential.policies().reachesAllAccounts(resource, values());
     }
 
     /** Returns whether the caller's policies explicitly deny an action. */

@@ -6,7 +6,8 @@ import java.util.function.Function;
 /**
  * An endpoint with its implementation.
  *
- * @param resource returns the ARN that a request is authorized on
+ * @param resource returns the ARN that a request is authorized on. A route for the cluster may
+ *     return a bucket's, which it then needs in addition to {@code *}
  */
 public record Route<Q extends Record, R>(
         Endpoint<Q, R> endpoint, Function<Q, String> resource, Handler<Q, R> handler) {

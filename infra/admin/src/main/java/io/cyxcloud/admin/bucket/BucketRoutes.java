@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements the endpoints for bucket usage, quotas and object layouts. */
 public final class BucketRoutes {
+    private static final String ARN_PREFIX = PolicyRequest.arn("");
+
     private BucketRoutes() {}
 
     public static List<Route<?, ?>> of(AdminCluster cluster) {
@@ -51,37 +53,40 @@ public final class BucketRoutes {
     }
 
     /**
-     * Returns a route that also checks the account of the bucket on which it is authorized, because
-     * an Allow with a wildcard does not reach other accounts.
+     * Returns a route that also checks the account of the bucket that is its resource, because an
+     * Allow with a wildcard does not reach other accounts.
      */
     public static <Q extends Record, R> Route<Q, R> limitedToAccount(
             AdminCluster cluster, Route<Q, R> route) {
-        if (route.endpoint().access() != Endpoint.Access.RESOURCE) {
+        if (route.endpoint().access() == Endpoint.Access.OWN) {
             return route;
         }
+        String action = route.endpoint().action();
         return new Route<>(
                 route.endpoint(),
                 route.resource(),
                 (caller, request) -> {
                     if (!caller.credential().root()) {
                         String arn = route.resource().apply(request);
-                        requireReach(cluster, caller, route.endpoint().action(), arn);
+                        if (arn.startsWith(ARN_PREFIX)
+                                && !isAllowed(cluster.metadata(), caller, action, arn)) {
+                            throw caller.denial(action, arn);
+                        }
                     }
                     return route.handler().handle(caller, request);
                 });
     }
 
-    private static void requireReach(AdminCluster cluster, Caller caller, String action, String arn)
-            throws IOException, InterruptedException {
-        String prefix = PolicyRequest.arn("");
-        if (!arn.startsWith(prefix)) {
-            return;
-        }
-        String name = arn.substring(prefix.length()).split("/", 2)[0];
-        BucketRow bucket = cluster.metadata().bucket(name).orElse(null);
-        if (bucket != null && !caller.isAllowed(action, arn, bucket.owner())) {
-            throw caller.denial(action, arn);
-        }
+    /**
+     * Returns whether an admin action is allowed on the ARN of a bucket or an object, in the
+     * account that has the bucket now. A route that reaches deleted buckets must check those.
+     */
+    public static boolean isAllowed(Metadata metadata, Caller caller, String action, String arn) {
+        String name = arn.substring(ARN_PREFIX.length()).split("/", 2)[0];
+        return caller.isAllowed(action, arn)
+                && (caller.reachesAllAccounts(arn)
+                        || metadata.bucket(name).stream()
+                                .allMatch(bucket -> caller.isAllowed(action, arn, bucket.owner())));
     }
 
     /** Returns a bucket's current row, or throws {@link AdminException}. */

@@ -6,6 +6,7 @@ import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.api.Documents;
 import io.cyxcloud.admin.api.Route;
+import io.cyxcloud.admin.bucket.BucketRoutes;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobProgress;
 import io.cyxcloud.events.job.JobRow;
@@ -46,9 +47,13 @@ public final class JobRoutes {
 
     private JobRoutes(AdminCluster cluster, Caller caller)
             throws IOException, InterruptedException {
-        this.metadata = cluster.metadata();
+        this(cluster.metadata(), Jobs.of(cluster), caller);
+    }
+
+    JobRoutes(Metadata metadata, Jobs reports, Caller caller) {
+        this.metadata = metadata;
         this.store = new JobStore(metadata);
-        this.reports = Jobs.of(cluster);
+        this.reports = reports;
         this.caller = caller;
     }
 
@@ -100,7 +105,7 @@ public final class JobRoutes {
         String principal = caller.principal();
         List<JobRow> all = store.list(JobKind.RESTORE.id("")).toList();
         List<JobRow> open = all.stream().filter(job -> !job.state().hasEnded()).toList();
-        if (!caller.isAllowed(JobApi.MANAGE_ALL, PolicyRequest.arn(bucket.name()))
+        if (!caller.isAllowed(JobApi.MANAGE_ALL, PolicyRequest.arn(bucket.name()), bucket.owner())
                 || open.stream().anyMatch(job -> bucket.name().equals(job.spec().bucketName()))) {
             Jobs.admit(
                     open.size(),
@@ -150,7 +155,7 @@ public final class JobRoutes {
                 result);
     }
 
-    private JobApi.JobList list(JobApi.JobsRequest request) {
+    JobApi.JobList list(JobApi.JobsRequest request) {
         String prefix = Objects.toString(request.prefix(), "");
         String after = Objects.toString(request.after(), "");
         List<JobRow> page =
@@ -202,7 +207,7 @@ public final class JobRoutes {
         }
     }
 
-    private JobApi.Job update(JobApi.JobUpdate request) {
+    JobApi.Job update(JobApi.JobUpdate request) {
         if (reports.contains(request.id())) {
             throw AdminException.conflict("a report can only be cancelled");
         }
@@ -222,7 +227,7 @@ public final class JobRoutes {
                 });
     }
 
-    private JobApi.Job cancel(String id) throws InterruptedException {
+    JobApi.Job cancel(String id) throws InterruptedException {
         if (reports.contains(id)) {
             return reports.find(caller, id).cancel().await();
         }
@@ -301,7 +306,12 @@ public final class JobRoutes {
     }
 
     private boolean isAllowed(String action, JobRow job) {
-        return caller.isAllowed(action, resource(job));
+        JobKind kind = job.spec().kind();
+        String bucket = PolicyRequest.arn(job.spec().bucketName());
+        return caller.isAllowed(action, resource(job))
+                && (kind == JobKind.REWRAP
+                        || kind.isBuiltIn()
+                        || BucketRoutes.isAllowed(metadata, caller, action, bucket));
     }
 
     private static String resource(JobRow job) {

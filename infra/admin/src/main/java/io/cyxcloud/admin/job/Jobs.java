@@ -236,7 +236,9 @@ public final class Jobs implements AutoCloseable {
         }
 
         private boolean isVisibleTo(Caller caller) {
-            return belongsTo(caller) || caller.isAllowed(JobApi.MANAGE_ALL, "*");
+            // A report can name the keys of any account.
+            return belongsTo(caller)
+                    || (caller.isAllowed(JobApi.MANAGE_ALL, "*") && caller.reachesAllAccounts("*"));
         }
 
         private synchronized JobApi.Job view(boolean withResult) {

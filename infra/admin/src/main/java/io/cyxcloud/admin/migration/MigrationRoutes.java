@@ -40,6 +40,7 @@ import io.cyxcloud.s3.bucket.HeadBucket;
 import io.cyxcloud.s3.cache.BucketCache;
 import io.cyxcloud.s3.policy.core.AccountId;
 import io.cyxcloud.s3.policy.core.Action;
+import io.cyxcloud.s3.policy.core.PolicyRequest;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.s3.request.ReadThrough;
 import java.io.IOException;
@@ -72,7 +73,10 @@ public final class MigrationRoutes {
                         (_, request) -> sourceBuckets(request.source())),
                 Route.of(MigrationApi.START, routes::start),
                 Route.of(MigrationApi.CHECK, routes::check),
-                Route.of(MigrationApi.DETACH, routes::detach));
+                new Route<>(
+                        MigrationApi.DETACH,
+                        request -> PolicyRequest.arn(request.bucket()),
+                        routes::detach));
     }
 
     private RawS3Client openTarget() {
@@ -118,7 +122,10 @@ public final class MigrationRoutes {
     /** The run acts as root, so the caller must be trusted with all of the bucket's objects. */
     private void admit(Caller caller, RemoteStore source, String bucket)
             throws IOException, InterruptedException {
-        caller.require("cyx:ImportObject", BucketRoutes.objectArn(bucket, "*"));
+        String objects = BucketRoutes.objectArn(bucket, "*");
+        if (!caller.isAllowed("cyx:ImportObject", objects, RootCredentials.OWNER_ID)) {
+            throw caller.denial("cyx:ImportObject", objects);
+        }
         BucketRow row = cluster.metadata().bucket(bucket).orElse(null);
         S3Permissions permissions =
                 row == null

@@ -49,9 +49,18 @@ public final class ReplicationRoutes {
     public static List<Route<?, ?>> of(AdminCluster cluster) {
         ReplicationRoutes routes = new ReplicationRoutes(cluster);
         return List.of(
-                Route.of(ReplicationApi.ADD, routes::add),
-                Route.of(ReplicationApi.REMOVE, (_, request) -> routes.remove(request.bucket())),
-                Route.of(ReplicationApi.RESYNC, (_, request) -> routes.resync(request)));
+                new Route<>(
+                        ReplicationApi.ADD,
+                        request -> PolicyRequest.arn(request.bucket()),
+                        routes::add),
+                new Route<>(
+                        ReplicationApi.REMOVE,
+                        request -> PolicyRequest.arn(request.bucket()),
+                        (_, request) -> routes.remove(request.bucket())),
+                new Route<>(
+                        ReplicationApi.RESYNC,
+                        request -> PolicyRequest.arn(request.bucket()),
+                        (_, request) -> routes.resync(request)));
     }
 
     private JobApi.Job add(Caller caller, ReplicationApi.AddTarget request)

@@ -90,11 +90,15 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
         return statements.stream()
                         .anyMatch(
                                 one -> one.allow() && one.coversLiterally(action, resource, values))
-                || (evaluate(statements, ALL_ACCOUNTS, resource, values) == Verdict.ALLOWED
-                        && restrictions.stream()
-                                .noneMatch(one ->
-                                        evaluate(one, ALL_ACCOUNTS, resource, values)
-                                                == Verdict.DENIED));
+                || reachesAllAccounts(resource, values);
+    }
+
+    /** Returns whether every Allow on a resource holds in all accounts. */
+    public boolean reachesAllAccounts(String resource, ConditionValues values) {
+        return evaluate(statements, ALL_ACCOUNTS, resource, values) == Verdict.ALLOWED
+                && restrictions.stream()
+                        .noneMatch(
+                                one -> evaluate(one, ALL_ACCOUNTS, resource, values) == Verdict.DENIED);
     }
 
     private static Verdict evaluate(

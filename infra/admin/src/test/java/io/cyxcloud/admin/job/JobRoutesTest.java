@@ -1,0 +1,73 @@
+package io.cyxcloud.admin.job;
+
+import static io.cyxcloud.admin.Accounts.allow;
+import static io.cyxcloud.admin.Accounts.member;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.admin.Accounts;
+import io.cyxcloud.admin.api.Caller;
+import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.events.job.JobState;
+import io.cyxcloud.placement.api.row.BucketRow;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests which accounts' jobs a caller reaches. */
+class JobRoutesTest {
+    private static final Caller WILDCARD = member(allow("admin:*Job*"));
+
+    private final Accounts accounts = new Accounts();
+    private final Jobs reports = new Jobs();
+
+    @AfterEach
+    void close() {
+        reports.close();
+    }
+
+    private JobRoutes routes(Caller caller) {
+        return new JobRoutes(accounts.metadata, reports, caller);
+    }
+
+    private List<String> listed(Caller caller) {
+        return routes(caller).list(new JobApi.JobsRequest(null, null)).jobs().stream()
+                .map(JobApi.Job::id)
+                .toList();
+    }
+
+    private String restore(BucketRow bucket) {
+        var parameters = new JobApi.JobId("");
+        return JobRoutes.start(
+                        accounts.metadata,
+                        JobRoutes.create(
+                                Caller.operator(), JobKind.RESTORE, bucket, "", parameters, false))
+                .id();
+    }
+
+    @Test
+    void aWildcardReachesOnlyTheJobsOfTheCallersAccount() {
+        String roots = restore(accounts.create("own", Accounts.ROOT));
+        String tenants = restore(accounts.create("theirs", Accounts.TENANT));
+
+        assertThat(listed(WILDCARD)).containsExactly(roots);
+        assertThat(listed(Accounts.tenant(allow("admin:*Job*")))).containsExactly(tenants);
+        assertThat(listed(member("administrator:theirs"))).containsExactly(tenants);
+        assertThat(listed(member("administrator"))).containsExactly(roots, tenants);
+
+        var pause = new JobApi.JobUpdate(tenants, true, 1L);
+        assertThatThrownBy(() -> routes(WILDCARD).update(pause)).hasMessageContaining("no job");
+        assertThatThrownBy(() -> routes(WILDCARD).cancel(tenants)).hasMessageContaining("no job");
+        assertThat(routes(WILDCARD).update(new JobApi.JobUpdate(roots, true, null)).state())
+                .isEqualTo(JobState.PAUSED);
+    }
+
+    @Test
+    void anotherCallersReportNeedsAllAccounts() {
+        Jobs.Work work = _ -> new Jobs.Outcome("", new JobApi.JobId(""));
+        String report = reports.start(Accounts.tenant(), JobApi.CANCEL, "", work).id();
+
+        assertThat(listed(WILDCARD)).isEmpty();
+        assertThat(listed(member("administrator"))).containsExactly(report);
+    }
+}
