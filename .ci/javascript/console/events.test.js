@@ -19,7 +19,8 @@ test('past events are found, and new ones appear', async () => {
 });
 
 test('a user with admin:ListEvents sees who created that user', async () => {
-  const user = await createUser(unique('auditor'), [{Effect: 'Allow', Action: 'admin:ListEvents', Resource: '*'}]);
+  const actions = ['admin:ListEvents', 'admin:AccessAllAccounts'];
+  const user = await createUser(unique('auditor'), [{Effect: 'Allow', Action: actions, Resource: '*'}]);
   await as(user, async tab => {
     await tab.open('audit', {text: user.name});
     await tab.see('CreateAccessKey');

@@ -97,7 +97,8 @@ public record Caller(
 
     /** Returns whether the caller's policies allow an action, such as {@code admin:GetStatus}. */
     public boolean isAllowed(String action, String resource) {
-        return verdict(action, resource) == Verdict.ALLOWED;
+        return verdict(action, resource) == Verdict.ALLOWED
+                && (!AdminActions.ON_ALL_ACCOUNTS.contains(action) || reachesAllAccounts(resource));
     }
 
     /** Like {@link #isAllowed(String, String)}, for a bucket or object of a given account. */
@@ -134,6 +135,9 @@ public record Caller(
                 credential.policies().restrictions().isEmpty()
                         ? "Ask an administrator for a policy that allows it."
                         : "The limits of this access key or session apply in addition to its policies.";
+        if (AdminActions.ON_ALL_ACCOUNTS.contains(action)) {
+            advice = "It also needs " + AdminActions.ACCESS_ALL_ACCOUNTS + ". " + advice;
+        }
         return AdminException.denied(
                 "%s is not allowed to perform %s%s. %s"
                         .formatted(

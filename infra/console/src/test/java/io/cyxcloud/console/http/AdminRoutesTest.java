@@ -15,6 +15,7 @@ import io.cyxcloud.admin.share.ShareApi;
 import io.cyxcloud.console.http.TestConsole.Browser;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.s3.policy.core.AdminActions;
 import io.vertx.core.Vertx;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -80,7 +81,13 @@ class AdminRoutesTest {
             console.keys.add("allowed");
             Browser allowed = console.browser("allowed");
             for (Endpoint<?, ?> endpoint : console.admin.endpoints()) {
-                console.keys.add("allowed", FakeKeys.statement("Allow", endpoint.action(), "*"));
+                String allow = FakeKeys.statement("Allow", endpoint.action(), "*");
+                console.keys.add("allowed", allow);
+                if (AdminActions.ON_ALL_ACCOUNTS.contains(endpoint.action())) {
+                    assertThat(call(console, endpoint, allowed)).as(endpoint.id()).isEqualTo(403);
+                    String all = AdminActions.ACCESS_ALL_ACCOUNTS;
+                    console.keys.add("allowed", allow, FakeKeys.statement("Allow", all, "*"));
+                }
                 // A request may reject the sample values.
                 assertThat(call(console, endpoint, allowed)).as(endpoint.id()).isIn(400, 409);
             }

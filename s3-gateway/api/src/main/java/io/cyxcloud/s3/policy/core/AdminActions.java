@@ -2,6 +2,7 @@ package io.cyxcloud.s3.policy.core;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The actions of the admin API. Thread-safe. */
@@ -11,6 +12,12 @@ public final class AdminActions {
 
     /** Is needed in addition to create a tenant, which has rights without any policy. */
     public static final String CREATE_TENANT = "admin:CreateTenant";
+
+    /**
+     * The actions that show the keys of every bucket, whatever its policy. They also need {@link
+     * #ACCESS_ALL_ACCOUNTS}.
+     */
+    public static final Set<String> ON_ALL_ACCOUNTS = Set.of("admin:ListEvents", "admin:ListPurges");
 
     private static final String PREFIX = "admin:";
     private static final String NAMES =
