@@ -7,12 +7,22 @@ import io.cyxcloud.admin.bucket.BucketRoutes;
 import io.cyxcloud.admin.bucket.S3Permissions;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.ObjectIdentity;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.DeletedBucket;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.auth.BucketAccessCache;
 import io.cyxcloud.s3.auth.core.Credential;
@@ -22,6 +32,7 @@ import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 
@@ -87,6 +98,27 @@ public final class Accounts {
                     Bytes.copyOf(document(statements).getBytes(UTF_8)));
         }
         return BucketRoutes.require(metadata, name);
+    }
+
+    /** Writes an object of one byte. */
+    public ObjectRow put(BucketRow bucket, String key, Map<String, String> tags) {
+        UUID id = UUID.randomUUID();
+        var dataKey = new WrappedKey("k", Bytes.EMPTY, Bytes.copyOf(new byte[8]));
+        var version =
+                new ObjectVersion(
+                        new ObjectIdentity(new VersionId(id), 1),
+                        ObjectContent.withoutParts(
+                                "e", Map.of(), new ObjectBody.Inline(dataKey, Bytes.ofHex("00"), 1)),
+                        ObjectAttributes.DEFAULT.withTags(tags));
+        var _ =
+                metadata.execute(
+                        CommitObject.withoutAnnotations(
+                                new CommandId(id),
+                                bucket.bucket(),
+                                key,
+                                version,
+                                new WriteCondition.Always()));
+        return metadata.object(bucket.bucket(), key).orElseThrow();
     }
 
     public DeletedBucket delete(BucketRow bucket) {

@@ -18,6 +18,8 @@ import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.s3.auth.RequiredPermission;
+import io.cyxcloud.s3.policy.core.Action;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -50,7 +52,10 @@ public final class ObjectRoutes {
             AdminCluster cluster, Caller caller, ObjectApi.EventsRequest request)
             throws IOException, InterruptedException {
         BucketRow bucket = BucketRoutes.require(cluster.metadata(), request.bucket());
-        S3Permissions.of(cluster, caller, bucket).requireReadNotDenied(request.key(), null);
+        S3Permissions permissions = S3Permissions.of(cluster, caller, bucket);
+        permissions.requireReadNotDenied(request.key(), null);
+        permissions.requireNotDenied(
+                List.of(RequiredPermission.onEveryVersion(Action.GET_OBJECT_VERSION, request.key())));
         return Jobs.of(cluster)
                 .start(
                         caller,

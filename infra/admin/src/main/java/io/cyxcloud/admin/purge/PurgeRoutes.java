@@ -18,6 +18,7 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.jobs.migration.Migration;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPurges;
 import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
@@ -35,7 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 
 /** Implements the endpoints for purges. */
 public final class PurgeRoutes {
@@ -74,18 +75,7 @@ public final class PurgeRoutes {
         List<DeletedBucket> deleted = cluster.metadata().deletedBucketsNamed(request.bucket());
         VersionName version = BucketRoutes.version(request.versionId());
         S3Permissions permissions = permissions(caller, request.bucket(), deleted);
-        permissions.requireNotDenied(
-                List.of(
-                        RequiredPermission.onObject(Action.DELETE_OBJECT, request.key(), null),
-                        RequiredPermission.onObject(
-                                Action.DELETE_OBJECT_VERSION, request.key(), request.versionId())));
-        if (request.bypassGovernance()
-                && caller.origin() != Caller.Origin.CERTIFICATE
-                && !permissions.allows(Action.BYPASS_GOVERNANCE_RETENTION, request.key())) {
-            throw caller.denial(
-                    "s3:BypassGovernanceRetention",
-                    BucketRoutes.objectArn(request.bucket(), request.key()));
-        }
+        authorize(caller, permissions, request);
         if (request.purgeNow()) {
             caller.require(PurgeApi.COMPLETE.action(), "*");
         }
@@ -101,16 +91,11 @@ public final class PurgeRoutes {
                         by,
                         request.bypassGovernance(),
                         caller.requestOrigin(bucket.name()));
-        // An administrator of this bucket has no say in what another account once had there.
-        boolean reachesAll = caller.isAllowed(PurgeApi.OBJECT.action(), "*");
-        execute(
-                command,
-                bucket,
-                deleted.stream()
-                        .map(DeletedBucket::row)
-                        .filter(one -> !one.bucket().equals(bucket.bucket()))
-                        .filter(one -> reachesAll || one.owner().equals(bucket.owner()))
-                        .toList());
+        List<S3Permissions> reached = new ArrayList<>(List.of(permissions));
+        for (DeletedBucket one : earlier(caller, bucket, deleted)) {
+            reached.add(S3Permissions.ofDeleted(cluster, caller, one));
+        }
+        execute(cluster.metadata(), command, reached, one -> authorize(caller, one, request));
         if (request.purgeNow()) {
             progress().append(new PurgeRequested(by));
         }
@@ -135,13 +120,64 @@ public final class PurgeRoutes {
                                 deleted, Comparator.comparingLong(DeletedBucket::deletedMs)));
     }
 
-    /** Purges a key in a bucket, and in the deleted ones of its name, which can be undeleted. */
-    private void execute(PurgeObject command, BucketRow bucket, List<BucketRow> deleted)
-            throws IOException, InterruptedException {
+    /** Throws {@link AdminException} unless a purge is allowed in a live or deleted bucket. */
+    static void authorize(Caller caller, S3Permissions permissions, PurgeApi.Request request) {
+        String key = request.key();
+        String arn = BucketRoutes.objectArn(request.bucket(), key);
+        if (!caller.isAllowed(PurgeApi.OBJECT.action(), arn, permissions.bucket().owner())) {
+            throw caller.denial(PurgeApi.OBJECT.action(), arn);
+        }
+        VersionName version = BucketRoutes.version(request.versionId());
+        Action delete = Action.DELETE_OBJECT_VERSION;
+        permissions.requireNotDenied(
+                List.of(
+                        RequiredPermission.onObject(Action.DELETE_OBJECT, key, null),
+                        version == null
+                                ? RequiredPermission.onEveryVersion(delete, key)
+                                : RequiredPermission.onObject(delete, key, version.text())));
+        if (request.bypassGovernance()
+                && caller.origin() != Caller.Origin.CERTIFICATE
+                && !permissions.allows(Action.BYPASS_GOVERNANCE_RETENTION, key)) {
+            throw caller.denial("s3:BypassGovernanceRetention", arn);
+        }
+    }
+
+    /**
+     * Returns the deleted buckets that a purge reaches besides its own. An administrator of that
+     * bucket has no say in what another account once had under its name.
+     */
+    static List<DeletedBucket> earlier(Caller caller, BucketRow bucket, List<DeletedBucket> deleted) {
+        boolean reachesAll = caller.reachesAllAccounts("*");
+        return deleted.stream()
+                .filter(one -> !one.row().bucket().equals(bucket.bucket()))
+                .filter(one -> reachesAll || one.row().owner().equals(bucket.owner()))
+                .toList();
+    }
+
+    /**
+     * Purges a key in a bucket, and in the deleted ones of its name, which can be undeleted. Each
+     * is authorized in its turn: nobody can change the policy of a deleted bucket, so that must not
+     * protect the objects of a later one.
+     */
+    static void execute(
+            Metadata metadata,
+            PurgeObject command,
+            List<S3Permissions> buckets,
+            Consumer<S3Permissions> authorize) {
         ObjectRejected refusal = null;
         boolean hasPurged = false;
-        for (BucketRow one : Stream.concat(Stream.of(bucket), deleted.stream()).toList()) {
-            if (!(cluster.metadata().pinnedTo(one).execute(command.withBucket(one.bucket()))
+        for (S3Permissions permissions : buckets) {
+            try {
+                authorize.accept(permissions);
+            } catch (AdminException e) {
+                throw AdminException.denied(
+                        "%s, because an earlier bucket of this name refuses it: %s"
+                                .formatted(
+                                        hasPurged ? "the purge is incomplete" : "nothing was purged",
+                                        e.getMessage()));
+            }
+            BucketRow one = permissions.bucket();
+            if (!(metadata.pinnedTo(one).execute(command.withBucket(one.bucket()))
                     instanceof ObjectRejected rejected)) {
                 hasPurged = true;
             } else if (!isUnknown(rejected)) {

@@ -196,7 +196,7 @@ record RequestConditionValues(
 
     @Override
     public boolean isUnknown(ConditionKey key) {
-        if (isOnEveryKey() && key == ConditionKey.VERSION_ID) {
+        if (key == ConditionKey.VERSION_ID && permission.isOnEveryVersion()) {
             return NAMES_VERSION.contains(permission.action());
         }
         if (isOnEveryKey() && key == ConditionKey.EXISTING_OBJECT_TAG) {

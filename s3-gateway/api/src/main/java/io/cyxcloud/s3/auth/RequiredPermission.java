@@ -31,6 +31,9 @@ public record RequiredPermission(
         @Nullable String prefix,
         @Nullable Map<String, String> tags,
         @Nullable DocumentValues document) {
+    /** Is no version id. If a request sends it, the only effect is that more Denies apply. */
+    private static final String EVERY_VERSION = "*";
+
     public RequiredPermission(
             Action action,
             @Nullable String key,
@@ -55,6 +58,11 @@ public record RequiredPermission(
         return new RequiredPermission(action, key, version, false);
     }
 
+    /** Returns a permission on every version that a key has or had, whatever its id. */
+    public static RequiredPermission onEveryVersion(Action action, String key) {
+        return onObject(action, key, EVERY_VERSION);
+    }
+
     /**
      * Returns permissions on every object that has or may get a key with this prefix, whatever its
      * tags and version id. They are for work that is authorized once and then acts on many objects.
@@ -74,6 +82,10 @@ public record RequiredPermission(
 
     public boolean isOnEveryKey() {
         return key != null && prefix != null;
+    }
+
+    boolean isOnEveryVersion() {
+        return isOnEveryKey() || EVERY_VERSION.equals(version);
     }
 
     /** Returns a copy that is evaluated again after the object lookup. */
