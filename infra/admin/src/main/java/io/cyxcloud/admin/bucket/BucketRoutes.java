@@ -94,6 +94,17 @@ public final class BucketRoutes {
         return metadata.bucket(name).orElseThrow(() -> missing(name));
     }
 
+    /**
+     * Returns how many buckets an account may have when a caller adds one; 0 for no limit. As in
+     * CreateBucket, only root itself may exceed the default in root's account.
+     */
+    public static long bucketLimit(Caller caller, String owner, Quota quota, long byDefault) {
+        if (caller.credential().root() && owner.equals(caller.credential().account())) {
+            return 0;
+        }
+        return quota.bucketCountMax() > 0 ? quota.bucketCountMax() : byDefault;
+    }
+
     /** Parses an optional version id, or throws {@link AdminException}. */
     public static @Nullable VersionName version(@Nullable String text) {
         try {

@@ -22,6 +22,7 @@ import io.cyxcloud.s3.auth.core.PayloadMode;
 import io.cyxcloud.s3.auth.core.SigningMethod;
 import io.cyxcloud.s3.encryption.BodyEncryption;
 import io.cyxcloud.s3.policy.core.Action;
+import io.cyxcloud.s3.policy.core.GlobalConditionValues;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.Regions;
@@ -65,13 +66,13 @@ public final class S3Permissions {
         this.bucket = bucket;
         this.caller = caller;
         this.current =
-                () ->
-                        new S3Permissions(
-                                metadata,
-                                policies,
-                                regions,
-                                caller.refreshed(),
-                                BucketRoutes.require(metadata, bucket.name()));
+                () -> {
+                    BucketRow now = BucketRoutes.require(metadata, bucket.name());
+                    if (!now.bucket().equals(bucket.bucket())) {
+                        throw AdminException.notFound("the bucket " + now.name() + " was deleted");
+                    }
+                    return new S3Permissions(metadata, policies, regions, caller.refreshed(), now);
+                };
         // The headers and parameters of an admin request must not satisfy conditions on S3
         // requests.
         this.authorizer =
@@ -146,6 +147,24 @@ public final class S3Permissions {
         return current.get();
     }
 
+    /**
+     * Returns the permissions that do not depend on the time. An Allow with a condition on it does
+     * not apply, and a Deny does.
+     */
+    public S3Permissions atAllTimes() {
+        var timeless =
+                new Caller(
+                        caller.credential(),
+                        caller.origin(),
+                        caller.peer(),
+                        caller.head(),
+                        caller.requestId(),
+                        GlobalConditionValues.ANY_TIME,
+                        caller.lookUp());
+        return new S3Permissions(
+                metadata, authorizer.policies(), authorizer.regions(), timeless, bucket);
+    }
+
     public BucketRow bucket() {
         return bucket;
     }
@@ -153,6 +172,23 @@ public final class S3Permissions {
     /** Returns whether an action is allowed. The key is null for an action on the bucket. */
     public boolean allows(Action action, @Nullable String key) {
         return authorizer.allows(bucket, List.of(new RequiredPermission(action, key, null, false)));
+    }
+
+    /** Returns whether a Deny of the caller or of the bucket applies to any permission. */
+    public boolean isDenied(List<RequiredPermission> required) {
+        return authorizer.isDenied(bucket, required);
+    }
+
+    /**
+     * Returns whether the caller could create this bucket. No bucket policy grants that, and an
+     * Allow that names the bucket does not reach another account.
+     */
+    public boolean mayCreate() {
+        var create = List.of(new RequiredPermission(Action.CREATE_BUCKET, null, null, false));
+        return (bucket.owner().equals(caller.credential().account())
+                        || caller.reachesAllAccounts("*"))
+                && !authorizer.denies(bucket.name(), create)
+                && !isDenied(create);
     }
 
     /** Throws {@link AdminException} unless all permissions are allowed. */

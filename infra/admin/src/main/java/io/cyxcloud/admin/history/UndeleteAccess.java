@@ -2,24 +2,26 @@ package io.cyxcloud.admin.history;
 
 import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.api.Caller;
-import io.cyxcloud.admin.bucket.BucketRoutes;
 import io.cyxcloud.admin.bucket.S3Permissions;
 import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.row.DeletedBucket;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.restore.Undeletion;
+import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.identity.UserCredentials;
 import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which deletions a caller may see and undo. The as-of actions allow all of them. Without
  * those, it is the ones since the last change of anything that determines the caller's access: it
- * could list and read those objects until they were deleted. Blocking and thread-safe.
+ * could list and read those objects until they were deleted. That does not follow from a right that
+ * depends on the time, so such a right does not count. Blocking and thread-safe.
  *
  * @param users null for root
  * @param isExempt whether this is root in a deleted bucket, whose policy it cannot replace
@@ -59,7 +61,7 @@ record UndeleteAccess(
 
     boolean mayUndelete(DeletedBucket bucket) {
         return isExempt
-                || (permissions.allows(Action.CREATE_BUCKET, null)
+                || (permissions.mayCreate()
                         && permissions.allows(Action.DELETE_BUCKET, null)
                         && findSinceMs("").orElse(Long.MAX_VALUE) <= bucket.deletedMs());
     }
@@ -69,12 +71,12 @@ record UndeleteAccess(
         if (permissions.mayReadPast(key, row, found.latestTags())) {
             return true;
         }
+        var asOf = RequiredPermission.onObject(Action.GET_OBJECT_AS_OF, key, row.name().text());
+        var tags = Stream.concat(Stream.of(row.version().attributes().tags()), found.latestTags().stream());
         // A right that was granted while the job runs does not cover its deletions.
         return unchangedSinceMs() <= scope.sinceMs()
-                && !caller.isDenied(
-                        "cyx:GetObjectAsOf",
-                        BucketRoutes.objectArn(permissions.bucket().name(), key))
-                && permissions.mayRead(
+                && !permissions.isDenied(tags.map(asOf::withTags).toList())
+                && permissions.atAllTimes().mayRead(
                         scope.versions()
                                 ? List.of(Action.GET_OBJECT, Action.GET_OBJECT_VERSION)
                                 : List.of(Action.GET_OBJECT),
@@ -87,7 +89,8 @@ record UndeleteAccess(
         if (isExempt || permissions.mayListHistory(prefix)) {
             return OptionalLong.of(0);
         }
-        return permissions.mayList(prefix) && !caller.isDenied("cyx:ListBucketAsOf", bucketArn())
+        var asOf = RequiredPermission.forListing(Action.LIST_BUCKET_AS_OF, prefix);
+        return permissions.atAllTimes().mayList(prefix) && !permissions.isDenied(List.of(asOf))
                 ? OptionalLong.of(unchangedSinceMs())
                 : OptionalLong.empty();
     }

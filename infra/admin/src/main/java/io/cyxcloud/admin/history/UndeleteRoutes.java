@@ -3,6 +3,7 @@ package io.cyxcloud.admin.history;
 import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
+import io.cyxcloud.admin.bucket.BucketRoutes;
 import io.cyxcloud.admin.bucket.S3Permissions;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.admin.job.JobRoutes;
@@ -21,6 +22,7 @@ import io.cyxcloud.placement.api.row.DeletedBucket;
 import io.cyxcloud.placement.restore.Point;
 import io.cyxcloud.placement.restore.Undeletion;
 import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.s3.policy.core.AccountId;
 import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
 import io.cyxcloud.s3.protocol.core.ObjectNames;
@@ -29,7 +31,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -147,7 +151,7 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
         if (earlier.isEmpty()) {
             return List.of();
         }
-        if (!earlier.getFirst().row().owner().equals(live.owner())
+        if (earlier.stream().anyMatch(one -> !one.row().owner().equals(live.owner()))
                 || cluster.metadata().deletionTimesMs(live.bucket()).isEmpty()) {
             throw nameTaken(live.name());
         }
@@ -176,7 +180,11 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
     private DeletedBucket findDeleted(UndeleteApi.Request request)
             throws IOException, InterruptedException {
         String id = request.bucketId();
-        return undeletable(request.bucket()).stream()
+        List<DeletedBucket> candidates = undeletable(request.bucket());
+        if (id == null) {
+            requireOneAccount(candidates);
+        }
+        return candidates.stream()
                 .filter(one -> id == null || id.equals(one.row().bucket().toString()))
                 .findFirst()
                 .orElseThrow(() ->
@@ -185,6 +193,24 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
                                         .formatted(
                                                 request.bucket(),
                                                 id == null ? "" : " with the id " + id)));
+    }
+
+    /** Otherwise a tenant could create and delete the name, and have its own bucket come back. */
+    static void requireOneAccount(List<DeletedBucket> candidates) {
+        Map<String, String> latest = new LinkedHashMap<>();
+        candidates.forEach(one -> latest.putIfAbsent(one.row().owner(), describe(one.row())));
+        if (latest.size() > 1) {
+            throw AdminException.conflict(
+                    "several accounts have had a bucket of this name, so give its id: "
+                            + String.join(", ", latest.values()));
+        }
+    }
+
+    private static String describe(BucketRow row) {
+        return row.bucket()
+                + (row.owner().equals(RootCredentials.OWNER_ID)
+                        ? " (root's account)"
+                        : " (tenant " + AccountId.of(row.owner()) + ")");
     }
 
     /** If the job is not started, repeating the request does that: it finds the same deletions. */
@@ -226,12 +252,12 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
         };
     }
 
-    /** Returns the limit that CreateBucket would apply to the bucket's owner; 0 for none. */
     private long bucketLimit(BucketRow bucket) throws IOException, InterruptedException {
-        long own = RestoreJob.ownerQuota(cluster, bucket).bucketCountMax();
-        return own > 0 || bucket.owner().equals(RootCredentials.OWNER_ID)
-                ? own
-                : cluster.config().gateway().bucketsPerUserMax();
+        return BucketRoutes.bucketLimit(
+                caller,
+                bucket.owner(),
+                RestoreJob.ownerQuota(cluster, bucket),
+                cluster.config().gateway().bucketsPerUserMax());
     }
 
     /** Takes a null prefix for the whole bucket. */

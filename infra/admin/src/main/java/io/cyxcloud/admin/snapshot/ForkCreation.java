@@ -1,6 +1,8 @@
 package io.cyxcloud.admin.snapshot;
 
 import io.cyxcloud.admin.api.AdminException;
+import io.cyxcloud.admin.api.Caller;
+import io.cyxcloud.admin.bucket.BucketRoutes;
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.bucket.InitialSetting;
@@ -12,7 +14,6 @@ import io.cyxcloud.placement.api.query.BucketReply;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.SettingRow;
 import io.cyxcloud.placement.clone.Clones;
-import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.policy.core.InheritedDenials;
 import io.cyxcloud.s3.protocol.core.S3Exception;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Creates a fork and its bucket, which has the source's owner and region, and is private. It gets
  * the Deny statements of the source's policy. Blocking.
  */
-record ForkCreation(Metadata metadata, Credentials users, int bucketsPerUserMax) {
+record ForkCreation(Metadata metadata, Credentials users, Caller caller, int bucketsPerUserMax) {
     /** These restrict the data. The others would publish it, expire it or report on it. */
     private static final List<BucketSetting> INHERITED =
             List.of(
@@ -95,7 +96,7 @@ record ForkCreation(Metadata metadata, Credentials users, int bucketsPerUserMax)
         String owner = source.owner();
         // The fork gets the source's quota, which an old snapshot may exceed.
         new QuotaEnforcer(metadata, users).reserveForFork(source, name, metadata.size(List.of(id)));
-        long limit = users.quota(owner).bucketCountMax();
+        long limit = BucketRoutes.bucketLimit(caller, owner, users.quota(owner), bucketsPerUserMax);
         BucketReply reply =
                 metadata.execute(
                         new BucketCommand.CreateBucket(
@@ -106,9 +107,7 @@ record ForkCreation(Metadata metadata, Credentials users, int bucketsPerUserMax)
                                 source.location(),
                                 System.currentTimeMillis(),
                                 false,
-                                limit > 0 || owner.equals(RootCredentials.OWNER_ID)
-                                        ? limit
-                                        : bucketsPerUserMax,
+                                limit,
                                 settings));
         if (reply instanceof BucketReply.BucketRejected rejected) {
             throw AdminException.conflict(

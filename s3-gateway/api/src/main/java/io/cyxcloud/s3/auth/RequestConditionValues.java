@@ -217,7 +217,7 @@ record RequestConditionValues(
             String condition = header("if-none-match");
             return condition != null && !Preconditions.unquote(condition).equals("*");
         }
-        return signature().isUnknown(key);
+        return global.isUnknownTime(key) || signature().isUnknown(key);
     }
 
     private RequestHead head() {

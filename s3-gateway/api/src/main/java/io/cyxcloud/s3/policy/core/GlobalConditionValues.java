@@ -9,10 +9,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Supplies the global {@code aws:} condition keys that do not depend on the service.
  *
- * @param nowMs the request time in Unix ms
+ * @param nowMs the request time in Unix ms, or {@link #ANY_TIME}
  */
 public record GlobalConditionValues(RequestHead head, Requester requester, Peer peer, long nowMs)
         implements ConditionValues {
+    /** Leaves the time unknown, so that only what is allowed at all times passes. */
+    public static final long ANY_TIME = -1;
+
     private static final long MS_PER_S = 1000;
 
     @Override
@@ -45,7 +48,14 @@ public record GlobalConditionValues(RequestHead head, Requester requester, Peer 
     public boolean isUnknown(ConditionKey key) {
         return key == ConditionKey.REQUEST_TAG
                 || key == ConditionKey.TAG_KEYS
-                || key == ConditionKey.RESOURCE_TAG;
+                || key == ConditionKey.RESOURCE_TAG
+                || isUnknownTime(key);
+    }
+
+    /** Returns whether the key is the request time, and that is {@link #ANY_TIME}. */
+    public boolean isUnknownTime(ConditionKey key) {
+        return nowMs == ANY_TIME
+                && (key == ConditionKey.CURRENT_TIME || key == ConditionKey.EPOCH_TIME);
     }
 
     private String principalType() {
