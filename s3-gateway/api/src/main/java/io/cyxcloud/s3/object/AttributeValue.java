@@ -20,11 +20,6 @@ public final class AttributeValue {
     /** The name in the request's header, and of the response's element. */
     public static final String NAME = "CyxAttributes";
 
-    /**
-     * The element beside it, with a tag for {@code If-Match} on a write that covers the attributes.
-     */
-    public static final String REVISION = "CyxRevision";
-
     private static final AvroCodec<ObjectAttributes> CODEC =
             AvroCodec.strict(ObjectAttributes.class);
 

@@ -68,9 +68,7 @@ public final class GetObjectAttributes implements OperationHandler {
                 case OBJECT_PARTS -> parts(call, version, xml);
                 case STORAGE_CLASS -> xml.text("StorageClass", version.attributes().storageClass());
                 case OBJECT_SIZE -> xml.text("ObjectSize", version.sizeBytes());
-                case VALUE ->
-                        xml.text(AttributeValue.NAME, AttributeValue.encode(call, version))
-                                .text(AttributeValue.REVISION, found.row().revisionTag());
+                case VALUE -> xml.text(AttributeValue.NAME, AttributeValue.encode(call, version));
             }
         }
         return new Reply.Document(200, headers, xml.finish());

@@ -31,6 +31,12 @@ import java.util.TreeMap;
 /** The logic that GetObject and HeadObject share: everything except sending the data. */
 public final class ObjectReads {
     /**
+     * If it is {@code true} in a request, the response has it with a tag for {@code If-Match} on a
+     * write. The tag changes with the attributes but reveals none, so it needs no permission.
+     */
+    public static final String REVISION = "x-cyx-revision";
+
+    /**
      * A response without its data. {@code offset} is the position of the first byte within the
      * object.
      */
@@ -126,6 +132,9 @@ public final class ObjectReads {
         headers.putAll(key.responseHeaders());
         ReplicationConfiguration.status(call, found.row())
                 .ifPresent(status -> headers.put("x-amz-replication-status", status.name()));
+        if ("true".equalsIgnoreCase(call.headers().first(REVISION))) {
+            headers.put(REVISION, found.row().revisionTag());
+        }
         addPermittedHeaders(call, found, headers);
         return ranged(call, body, headers, key);
     }

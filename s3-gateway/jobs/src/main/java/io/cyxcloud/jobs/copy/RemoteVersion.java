@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
  * @param checksums by header name
  * @param annotations their ETags by name
  * @param denied the attributes that the caller may not read. They appear to be unset
- * @param entityTag the strictest value for {@code If-Match} on a write: CyxCloud's revision tag if
- *     the caller may read it, or else the ETag
+ * @param entityTag the strictest value for {@code If-Match} on a write: CyxCloud's revision tag
+ *     from before the attributes were read, or else the ETag
  */
 public record RemoteVersion(
         ListedKeyVersion listed,

@@ -17,6 +17,7 @@ import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.acl.core.AclParser;
 import io.cyxcloud.s3.object.AttributeValue;
+import io.cyxcloud.s3.object.ObjectReads;
 import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
 import io.cyxcloud.s3.protocol.core.HeaderText;
 import io.cyxcloud.s3.protocol.core.Headers;
@@ -55,14 +56,12 @@ public final class VersionReader {
     private final S3Request get;
     private final Predicate<Attribute> isWanted;
     private final Set<Attribute> denied = EnumSet.noneOf(Attribute.class);
-    private String entityTag;
 
     private VersionReader(
             RemoteBucket bucket, ListedKeyVersion version, Predicate<Attribute> isWanted) {
         this.bucket = bucket;
         this.get = bucket.request("GET", version);
         this.isWanted = isWanted;
-        this.entityTag = version.etag();
     }
 
     /** Returns the headers of a version, or of the current one if the id is null. */
@@ -72,7 +71,8 @@ public final class VersionReader {
                     .call(
                             bucket.request("HEAD", key)
                                     .with("versionId", id)
-                                    .withHeaders(WITH_CHECKSUMS));
+                                    .withHeaders(WITH_CHECKSUMS)
+                                    .withHeaders(Map.of(ObjectReads.REVISION, "true")));
         } catch (RejectedRequestException e) {
             throw e.status() == 400
                     ? new ProtocolException(
@@ -138,7 +138,7 @@ public final class VersionReader {
                     checksums(head),
                     annotations,
                     Set.copyOf(reader.denied),
-                    reader.entityTag);
+                    Objects.toString(head.first(ObjectReads.REVISION), version.etag()));
         } catch (S3Exception | IllegalArgumentException | UnreadableRecordException e) {
             throw new ProtocolException(
                     version.label() + " has an invalid attribute: " + e.getMessage());
@@ -159,7 +159,6 @@ public final class VersionReader {
                             .withHeaders(Map.of("x-amz-object-attributes", AttributeValue.NAME));
             RawS3Client.Document response = bucket.client().callXml(request, new byte[0]);
             ObjectAttributes all = AttributeValue.decode(response.required(AttributeValue.NAME));
-            entityTag = response.required(AttributeValue.REVISION);
             return all.withTags(isWanted.test(Attribute.TAGS) ? all.tags() : Map.of())
                     .withAcl(isWanted.test(Attribute.GRANTS) ? all.acl() : null);
         } catch (RejectedRequestException e) {

@@ -115,6 +115,7 @@ final class ObjectApi {
                             ?response-content-type ?response-expires if-modified-since if-range
                             if-unmodified-since range* x-cyx-stale-ok
                             """)
+                    .flags("x-cyx-revision")
                     .implementedAs("x-amz-checksum-mode", "ENABLED", "DISABLED");
 
     private static final Members ANNOTATION_CHANGE =
