@@ -132,7 +132,7 @@ public final class Moves {
                 }
                 SourceDeletion.Prepared prepared = deletion.prepare(object);
                 transfers.copyObject(AttributePath.MV, object, before, to, item, progress);
-                // At another store, the condition on a delete covers at most the ETag.
+                // At another store, the condition on a delete covers at most the ETag and time.
                 if (!before.equals(transfers.read(AttributePath.MV, object, to))) {
                     throw new OperatorException(
                             from + " changed during the copy, and was not deleted");

@@ -9,6 +9,7 @@ import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.HttpDate;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import java.util.HashSet;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>The store honors the condition. CyxCloud does, and another store is tested once.
  * </ul>
  *
+ * <p>An ETag misses an overwrite with the same bytes, so the condition includes the modification
+ * time where the test shows that the store compares it.
+ *
  * <p>Blocking and thread-safe.
  */
 final class SourceDeletion {
@@ -46,11 +50,16 @@ final class SourceDeletion {
         OTHER
     }
 
+    /**
+     * How a bucket treats conditions.
+     *
+     * @param doubt why {@code If-Match} cannot be relied on; empty if it can
+     */
+    private record Conditions(String doubt, boolean comparesTime) {}
+
     private final S3Endpoint endpoint;
     private final Map<String, Source> sources = new ConcurrentHashMap<>();
-
-    /** By bucket, why the condition cannot be relied on; empty if it can. */
-    private final Map<String, String> doubts = new ConcurrentHashMap<>();
+    private final Map<String, Conditions> probed = new ConcurrentHashMap<>();
 
     SourceDeletion(S3Endpoint endpoint) {
         this.endpoint = endpoint;
@@ -73,7 +82,14 @@ final class SourceDeletion {
             }
             requireCondition(object, "does not keep or list the versions of " + object.key());
         }
-        return copied -> send(object, conditional(object, copied.entityTag()));
+        Conditions conditions = probed.get(object.bucket());
+        return conditions != null && conditions.comparesTime()
+                ? copied ->
+                        send(
+                                object,
+                                conditional(
+                                        object, copied.entityTag(), copied.listed().modifiedMs()))
+                : copied -> send(object, conditional(object, copied.entityTag()));
     }
 
     private Source sourceOf(Remote object) {
@@ -195,7 +211,7 @@ final class SourceDeletion {
     }
 
     private void requireCondition(Remote object, String lack) {
-        String doubt = doubts.computeIfAbsent(object.bucket(), _ -> probe(object));
+        String doubt = probed.computeIfAbsent(object.bucket(), _ -> probe(object)).doubt();
         if (!doubt.isEmpty()) {
             throw new OperatorException(
                     "mv could delete a concurrent write, because the bucket %s %s, and %s. Use cp and then rm"
@@ -204,15 +220,17 @@ final class SourceDeletion {
     }
 
     /** Tries a wrong condition on a new object, in a directory that the caller may change. */
-    private String probe(Remote beside) {
+    private Conditions probe(Remote beside) {
         String directory = beside.key().substring(0, beside.key().lastIndexOf('/') + 1);
         Remote probe = new Remote(beside.bucket(), directory + PROBE_PREFIX + UUID.randomUUID());
         Headers created;
         try {
             created = call(probe.request("PUT", null));
         } catch (OperatorException e) {
-            return "If-Match on DELETE cannot be tested (writing %s: %s)"
-                    .formatted(probe, e.getMessage());
+            return new Conditions(
+                    "If-Match on DELETE cannot be tested (writing %s: %s)"
+                            .formatted(probe, e.getMessage()),
+                    false);
         }
         Set<String> versions = new HashSet<>(created.all(VERSION_ID));
         String doubt = "the store ignores If-Match on DELETE";
@@ -224,15 +242,52 @@ final class SourceDeletion {
                             ? ""
                             : "If-Match on DELETE fails (%s)".formatted(e.getMessage());
         }
+        boolean comparesTime = doubt.isEmpty() && comparesTime(probe, versions);
         try {
             if (!created.has(VERSION_ID)) {
                 versions.addAll(call(probe.request("DELETE", null)).all(VERSION_ID));
             }
             versions.forEach(id -> endpoint.call(probe.request("DELETE", id), ""));
         } catch (OperatorException e) {
-            return "the test object %s cannot be removed (%s)".formatted(probe, e.getMessage());
+            return new Conditions(
+                    "the test object %s cannot be removed (%s)".formatted(probe, e.getMessage()),
+                    false);
         }
-        return doubt;
+        return new Conditions(doubt, comparesTime);
+    }
+
+    /**
+     * Returns whether a wrong time keeps the probe, and the right one deletes it. A store that
+     * compares fractions of a second would reject both.
+     *
+     * @param versions receives the ids of the markers that this creates
+     */
+    private boolean comparesTime(Remote probe, Set<String> versions) {
+        try {
+            ListedKeyVersion found =
+                    endpoint.request(_ ->
+                            RemoteBucket.described(probe.key(), null, endpoint.head(probe, null)));
+            return !deletes(conditional(probe, found.etag(), found.modifiedMs() - 1_000), versions)
+                    && deletes(conditional(probe, found.etag(), found.modifiedMs()), versions);
+        } catch (OperatorException _) {
+            return false; // Most stores do not implement the header.
+        }
+    }
+
+    private boolean deletes(S3Request conditional, Set<String> versions) {
+        try {
+            versions.addAll(call(conditional).all(VERSION_ID));
+            return true;
+        } catch (OperatorException e) {
+            requireStatus(e, 412);
+            return false;
+        }
+    }
+
+    private static S3Request conditional(Remote object, String entityTag, long modifiedMs) {
+        return conditional(object, entityTag)
+                .withHeaders(
+                        Map.of("x-amz-if-match-last-modified-time", HttpDate.format(modifiedMs)));
     }
 
     private static S3Request conditional(Remote object, String entityTag) {

@@ -60,6 +60,9 @@ class SourceDeletionTest {
     private final S3Endpoint endpoint;
     private final Path tree;
     private volatile Condition condition = Condition.IGNORED;
+    private volatile Condition timeCondition = Condition.IGNORED;
+    private volatile String modified = "Mon, 04 Mar 2019 05:06:07 GMT";
+    private volatile String timeSuffix = "";
     private volatile String versioning = "";
     private volatile Runnable atRead = () -> {};
     private volatile Runnable beforeDeletion = () -> {};
@@ -138,6 +141,32 @@ class SourceDeletionTest {
         assertThat(written).hasSize(1);
         assertThat(versions).extracting(Version::content).containsExactly("new");
         assertThat(errors.toString()).contains("k was copied, but not deleted");
+    }
+
+    @Test
+    void aConditionOnTheTimeKeepsAnOverwriteWithTheSameBytes() {
+        condition = Condition.HONORED;
+        timeCondition = Condition.HONORED;
+        put("k", "old");
+        beforeDeletion = () -> modified = "Mon, 04 Mar 2019 05:06:08 GMT";
+
+        assertThatThrownBy(() -> move("k")).hasMessageContaining("was copied, but not deleted");
+
+        assertThat(versions).extracting(Version::key).containsExactly("k");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HONORED,''", "HONORED,.5", "IGNORED,''", "REJECTED,''"})
+    void noTreatmentOfTheTimePreventsAMove(Condition treatment, String fraction)
+            throws IOException {
+        condition = Condition.HONORED;
+        timeCondition = treatment;
+        timeSuffix = fraction;
+        put("k", "old");
+
+        move("k");
+
+        assertThat(versions).isEmpty();
     }
 
     @ParameterizedTest
@@ -268,7 +297,7 @@ class SourceDeletionTest {
                     atRead.run();
                 }
                 exchange.getResponseHeaders().set("ETag", newest(key).content());
-                exchange.getResponseHeaders().set("Last-Modified", "Mon, 04 Mar 2019 05:06:07 GMT");
+                exchange.getResponseHeaders().set("Last-Modified", modified);
                 send(exchange, newest(key).content());
             }
         }
@@ -276,7 +305,9 @@ class SourceDeletionTest {
 
     private void delete(HttpExchange exchange, String key) throws IOException {
         String etag = exchange.getRequestHeaders().getFirst("If-Match");
-        if (etag != null && condition == Condition.REJECTED) {
+        String time = exchange.getRequestHeaders().getFirst("x-amz-if-match-last-modified-time");
+        if ((etag != null && condition == Condition.REJECTED)
+                || (time != null && timeCondition == Condition.REJECTED)) {
             exchange.sendResponseHeaders(501, -1);
             return;
         }
@@ -286,6 +317,12 @@ class SourceDeletionTest {
         if (etag != null
                 && condition == Condition.HONORED
                 && !etag.equals('"' + newest(key).content() + '"')) {
+            exchange.sendResponseHeaders(412, -1);
+            return;
+        }
+        if (time != null
+                && timeCondition == Condition.HONORED
+                && !time.equals(modified + timeSuffix)) {
             exchange.sendResponseHeaders(412, -1);
             return;
         }
