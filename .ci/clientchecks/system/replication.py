@@ -18,6 +18,28 @@ def replication_checks(boto3, primary, work):
         check("replication: a resync keeps the newest version current", test.resync)
         standby.kill()
         check("replication: back to the MinIO of a migration, which cannot hold everything", test.way_back)
+        check("mv: from MinIO with versioning, and refused without", lambda: move(minio, primary))
+
+
+def move(minio, server):
+    """MinIO ignores the condition on a deletion, so only versioning protects an overwrite."""
+    where = {"Bucket": "moved", "Key": "k"}
+    for store in (minio, server):
+        store.s3.create_bucket(Bucket="moved")
+    minio.s3.put_object(Body=b"1", Metadata={"colour": "blue"}, **where)
+    endpoints = ["--source-endpoint", minio.endpoint, "--endpoint", server.endpoint]
+    command = [CYXCLOUD, "mv", "s3://moved/k", "s3://moved/copy", *endpoints]
+    output = run(*command, env=server.command_env, check=False)
+    require("ignores If-Match on DELETE. Use cp and then rm" in " ".join(output.split()), output)
+    require_equal([one[0] for one in versions(minio, "moved")], ["k"])
+    require_equal(versions(server, "moved"), [])
+
+    minio.s3.put_bucket_versioning(Bucket="moved", VersioningConfiguration={"Status": "Enabled"})
+    run(*command, env=server.command_env)
+    copy = server.s3.get_object(Bucket="moved", Key="copy")
+    require_equal((copy["Body"].read(), copy["Metadata"]), (b"1", {"colour": "blue"}))
+    require_equal(minio.s3.list_objects_v2(Bucket="moved").get("Contents", []), [])
+    require_equal([one[0] for one in versions(minio, "moved")], ["k", "k"])
 
 
 def cli(store, *arguments):
