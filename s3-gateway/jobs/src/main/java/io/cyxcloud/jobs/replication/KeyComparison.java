@@ -13,6 +13,7 @@ import io.cyxcloud.jobs.replication.KeyReplication.Link;
 import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.query.ListedVersion;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,8 @@ final class KeyComparison {
         if (receipt != null) {
             return receipt;
         }
-        String twin = twinOf(version);
+        String survivor = survivorOf(version);
+        String twin = survivor != null ? survivor : twinOf(version);
         if (twin != null) {
             // If the version has never changed here, any difference was made at the target.
             boolean isUnchanged = stateOf(version).revision() == 0;
@@ -74,8 +76,35 @@ final class KeyComparison {
         if (atTarget == null || (keepsIds && Twins.isStale(version, previous, atTarget))) {
             atTarget = ListingPage.oldestFirst(link.to().versionsOf(key));
         }
-        String twin = Twins.find(version, previous, atTarget, keepsIds);
-        return twin != null && keepsIds && existsHere(twin) ? null : twin;
+        List<ListedKeyVersion> candidates = new ArrayList<>(atTarget);
+        while (true) {
+            String twin = Twins.find(version, previous, candidates, keepsIds);
+            if (twin == null || (keepsIds && existsHere(twin))) {
+                return null;
+            }
+            if (version.deleteMarker() || writer.hasSameMetadata(version, twin)) {
+                return twin;
+            }
+            candidates.removeIf(one -> twin.equals(one.id()));
+        }
+    }
+
+    /**
+     * Returns the id of an undeleted version if a CyxCloud target still has it, or null. Its
+     * receipt was deleted with it, and it may have been a replica of the target's.
+     */
+    private @Nullable String survivorOf(ListedVersion version) throws IOException {
+        if (!link.target().keepsIds() || !KeyProgress.wasUndeleted(version)) {
+            return null;
+        }
+        if (atTarget == null) {
+            atTarget = ListingPage.oldestFirst(link.to().versionsOf(key));
+        }
+        String id = version.name().text();
+        ListedKeyVersion original = ReplicaWriter.original(version);
+        return atTarget.stream().anyMatch(one -> id.equals(one.id()) && original.isSameAs(one))
+                ? id
+                : null;
     }
 
     /**

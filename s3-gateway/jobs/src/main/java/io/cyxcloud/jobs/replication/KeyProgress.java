@@ -56,6 +56,12 @@ final class KeyProgress {
         return ReplicationState.orNone(version.replication());
     }
 
+    /** Returns whether a version was deleted by its id, and has been brought back. */
+    static boolean wasUndeleted(ListedVersion version) {
+        return stateOf(version).replicaOf() != null
+                && stateOf(version).status() != ReplicationStatus.REPLICA;
+    }
+
     ListedVersion updated(ListedVersion listed) {
         return listed.withReplication(recorded.getOrDefault(listed.sequence(), stateOf(listed)));
     }
@@ -75,9 +81,16 @@ final class KeyProgress {
 
     /** Queues a version, and forgets its copy. */
     void requeue(ListedVersion version) {
+        ReplicationState state = stateOf(version);
         record(
                 version,
-                ReplicationState.NONE.with(ReplicationStatus.PENDING, stateOf(version).revision()));
+                ReplicationState.of(ReplicationStatus.PENDING, state.replicaOf())
+                        .with(ReplicationStatus.PENDING, state.revision()));
+    }
+
+    /** Records the state that a version was listed with again, except for its exception. */
+    void restore(ListedVersion version, String exception) {
+        record(version, stateOf(version).withException(exception));
     }
 
     /** A completed version stays completed, so that a later comparison sends nothing. */

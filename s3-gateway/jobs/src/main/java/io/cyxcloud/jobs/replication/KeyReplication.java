@@ -3,6 +3,7 @@ package io.cyxcloud.jobs.replication;
 import static io.cyxcloud.jobs.replication.KeyProgress.stateOf;
 
 import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.Attribute;
 import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.value.CurrentAtTarget;
@@ -221,7 +222,7 @@ final class KeyReplication {
         String known = comparison.knownCopy(version);
         if (known != null && comparison.isUndeleted(version)) {
             // The marker stays at the target, because nothing is ever removed there.
-            writer.revokeGrants(version, known);
+            var _ = writer.revokeGrants(version, known);
         } else if (known != null) {
             Optional<Set<Attribute>> changed =
                     comparison.isReplaced(version, known)
@@ -253,17 +254,20 @@ final class KeyReplication {
             writer.sendReplica(version, rule);
             progress.received(version, ReplicationStatus.COMPLETED, id);
             // It keeps its position, so it can arrive below a version that the target has.
-            if (scope.includes(Scope.DELIVERED) || !isSettled(stateOf(progress.updated(version)))) {
+            if (scope.includes(Scope.DELIVERED)
+                    || KeyProgress.wasUndeleted(version)
+                    || !isSettled(stateOf(progress.updated(version)))) {
                 comparison.check(version, id, Set.of());
             }
             return;
         }
         ListedVersion newest = progress.delivered();
         boolean isLate = newest != null && newest.sequence() > version.sequence();
+        Acl revoked = null;
         if (newest != null && isLate) {
             // Another store can only append, so the newest version must follow this one again.
             // No later revocation would reach its first copy.
-            writer.revokeGrants(newest, stateOf(newest).remoteVersion());
+            revoked = writer.revokeGrants(newest, stateOf(newest).remoteVersion());
             progress.requeue(newest);
         }
         String previousId =
@@ -279,9 +283,7 @@ final class KeyReplication {
                     });
         } catch (IOException e) {
             if (newest != null && isLate && appendedId == null && Refusals.isPermanent(e)) {
-                // Nothing was written, so the first copy stays the newest, and regains its grants.
-                progress.received(
-                        newest, ReplicationStatus.PENDING, stateOf(newest).remoteVersion());
+                reinstate(newest, revoked);
             }
             throw e;
         }
@@ -290,6 +292,18 @@ final class KeyReplication {
         } else {
             progress.conclude(version, ReplicationStatus.COMPLETED, "", CurrentAtTarget.ASSUMED);
         }
+    }
+
+    /**
+     * Leaves the first copy of the newest version as it was, after nothing has followed it. Sending
+     * its attributes again would undo what clients have changed there.
+     */
+    private void reinstate(ListedVersion newest, @Nullable Acl revoked) throws IOException {
+        if (revoked != null) {
+            progress.restore(newest, "its copy differs in the " + Attribute.GRANTS.label());
+            writer.restoreGrants(newest, stateOf(newest).remoteVersion(), revoked);
+        }
+        progress.restore(newest, stateOf(newest).exception());
     }
 
     private static boolean isSettled(ReplicationState state) {

@@ -1,5 +1,6 @@
 package io.cyxcloud.jobs.replication;
 
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.Attribute;
 import io.cyxcloud.events.object.AttributePath;
 import io.cyxcloud.events.value.ReplicationState;
@@ -17,12 +18,15 @@ import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
 import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.placement.api.query.ListedVersion;
+import io.cyxcloud.s3.acl.core.AclParser;
 import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.Owner;
 import io.cyxcloud.s3.protocol.core.StorageClasses;
 import io.cyxcloud.s3.replication.core.ReplicationRules;
 import io.cyxcloud.s3.request.ImportHeaders;
 import java.io.IOException;
 import java.net.ProtocolException;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -41,6 +45,15 @@ record ReplicaWriter(KeyReplication.Link link) {
     private static final String VERSION_ID = "x-amz-version-id";
     private static final Set<Attribute> METADATA =
             Set.of(Attribute.HEADERS, Attribute.REDIRECT, Attribute.USER_METADATA);
+
+    /** What the request that creates a copy sets, as far as every store keeps it exactly. */
+    private static final Set<Attribute> CREATED =
+            Set.of(
+                    Attribute.HEADERS,
+                    Attribute.REDIRECT,
+                    Attribute.USER_METADATA,
+                    Attribute.TAGS,
+                    Attribute.LEGAL_HOLD);
 
     private interface Write<T> {
         T send(Map<String, String> condition) throws IOException;
@@ -105,6 +118,17 @@ record ReplicaWriter(KeyReplication.Link link) {
         changed.removeAll(both.copy().denied());
         changed.remove(Attribute.CHECKSUMS);
         return Optional.of(changed);
+    }
+
+    /** Returns whether a version at the target has the attributes that cannot change. */
+    boolean hasSameMetadata(ListedVersion version, String remoteId) throws IOException {
+        var both =
+                new CopiedVersion(
+                        copier(Map.of()),
+                        VersionReader.read(link.from(), original(version), METADATA::contains),
+                        VersionReader.read(
+                                link.to(), listed(version, remoteId), METADATA::contains));
+        return Collections.disjoint(METADATA, both.differences());
     }
 
     /**
@@ -198,7 +222,9 @@ record ReplicaWriter(KeyReplication.Link link) {
                 && current.etag().equals(version.etag())
                 && current.sizeBytes() == version.sizeBytes()) {
             CopiedVersion both = copier.pair(original(version), current);
-            if (Collections.disjoint(METADATA, both.differences())) {
+            // Any other may be a client's work, which the update would undo.
+            if (Collections.disjoint(CREATED, both.differences())
+                    && both.extraAnnotations().isEmpty()) {
                 onReceipt.accept(current.id());
                 copier.requireKept(both, both.update(CopiedVersion.MUTABLE));
                 return;
@@ -299,21 +325,32 @@ record ReplicaWriter(KeyReplication.Link link) {
         return result;
     }
 
-    /** Makes a copy private, if it exists. */
-    void revokeGrants(ListedVersion version, String remoteId) throws IOException {
+    /** Makes a copy private, if it exists. Returns the ACL that this has replaced, if any. */
+    @Nullable Acl revokeGrants(ListedVersion version, String remoteId) throws IOException {
+        if (version.deleteMarker()) {
+            return null;
+        }
         ListedKeyVersion copy = listed(version, remoteId);
         try {
-            if (!copy.marker()
-                    && VersionReader.read(link.to(), copy, Attribute.GRANTS::equals)
-                            .hasAttachments()) {
+            RemoteVersion found = VersionReader.read(link.to(), copy, Attribute.GRANTS::equals);
+            if (found.hasAttachments()) {
                 S3Request put = link.to().request("PUT", copy).with("acl", "");
                 var _ = link.to().client().call(put.withHeaders(Map.of("x-amz-acl", "private")));
+                return found.attributes().acl();
             }
         } catch (RejectedRequestException e) {
             if (e.status() != 404) {
                 throw e;
             }
         }
+        return null;
+    }
+
+    /** Undoes {@link #revokeGrants}. */
+    void restoreGrants(ListedVersion version, String remoteId, Acl acl) throws IOException {
+        S3Request put = link.to().request("PUT", listed(version, remoteId)).with("acl", "");
+        String document = AclParser.document(acl, id -> new Owner(id, ""));
+        var _ = link.to().client().call(put, document.getBytes(StandardCharsets.UTF_8));
     }
 
     private VersionCopier copier(Map<String, String> overrides) {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes a version's twin: the target's version that it was migrated from or to. A twin has
- * another id but the same time and ETag, and follows the copy of the previous version. Pure.
+ * another id but the same time and ETag, and follows the copy of the previous version. The caller
+ * also compares the metadata, which no listing has. Pure.
  */
 final class Twins {
     private Twins() {}
@@ -48,7 +49,7 @@ final class Twins {
         }
         String previousId = stateOf(previous).remoteVersion();
         return atTarget.stream().noneMatch(one -> previousId.equals(one.id()))
-                && atTarget.stream().anyMatch(ReplicaWriter.original(version)::isSameAs);
+                && atTarget.stream().anyMatch(one -> isAlike(version, one));
     }
 
     /**
@@ -70,9 +71,17 @@ final class Twins {
             String previousId = stateOf(previous).remoteVersion();
             later = later.dropWhile(one -> !previousId.equals(one.id())).skip(1);
         }
-        return later.filter(ReplicaWriter.original(version)::isSameAs)
+        return later.filter(one -> isAlike(version, one))
                 .findFirst()
                 .map(ListedKeyVersion::id)
                 .orElse(null);
+    }
+
+    /** A migration keeps the milliseconds, unless its source has shown only whole seconds. */
+    private static boolean isAlike(ListedVersion version, ListedKeyVersion other) {
+        return ReplicaWriter.original(version).isSameAs(other)
+                && (version.modifiedMs() == other.modifiedMs()
+                        || version.modifiedMs() % 1_000 == 0
+                        || other.modifiedMs() % 1_000 == 0);
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.value.Bytes;
@@ -23,8 +24,12 @@ import io.cyxcloud.jobs.migration.core.RunMode;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.restore.RestoreStep;
+import io.cyxcloud.placement.restore.Undeletion;
 import io.cyxcloud.s3.S3Gateway;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.replication.core.ReplicationRules;
@@ -34,6 +39,7 @@ import io.cyxcloud.s3.tagging.core.Tagging;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,11 +65,18 @@ class KeyReplicationTest {
             <Destination><Bucket>arn:aws:s3:::target</Bucket></Destination></Rule>
             </ReplicationConfiguration>\
             """;
+    private static final byte[] ACLS =
+            """
+            <OwnershipControls><Rule><ObjectOwnership>ObjectWriter</ObjectOwnership></Rule>
+            </OwnershipControls>\
+            """
+                    .getBytes(UTF_8);
 
     private final Metadata metadata = new InMemoryPlacement().metadata();
     private final RunLedger ledger = new RunLedger(FROM, MigrationProgress.START, _ -> {}, _ -> {});
     private final AtomicBoolean failsNextRead = new AtomicBoolean();
     private final List<ForKey> commands = new CopyOnWriteArrayList<>();
+    private volatile boolean refusesCommits;
     private ReplicationTarget target = new ReplicationTarget("first", TO, true);
     @AutoClose private S3Gateway gateway;
     @AutoClose private RawS3Client client;
@@ -210,6 +223,150 @@ class KeyReplicationTest {
         assertThat(exceptions()).singleElement().asString().contains("was purged");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aVersionWithOtherMetadataIsNoTwin(boolean keepsIds) throws IOException {
+        target = new ReplicationTarget("other", TO, keepsIds);
+        for (String bucket : List.of(FROM, TO)) {
+            var headers = new HashMap<>(Map.of("x-amz-meta-side", bucket));
+            headers.put(ImportHeaders.TIME, "2020-01-01T00:00:00Z");
+            headers.put(ImportHeaders.AFTER, "none");
+            client.call(S3Request.of("PUT", bucket, "k").withHeaders(headers), new byte[1]);
+        }
+        addRules();
+
+        replicate(Scope.DELIVERED);
+
+        // At CyxCloud, the two imports also compete for one position.
+        assertThat(versions(TO)).hasSize(keepsIds ? 1 : 2);
+        assertThat(exceptions()).hasSize(keepsIds ? 1 : 0);
+    }
+
+    @Test
+    void aRefusedLateVersionLeavesTheNewestCopyAsItWas() throws IOException {
+        target = new ReplicationTarget("other", TO, false);
+        client.call(S3Request.of("PUT", TO, "").with("ownershipControls", ""), ACLS);
+        put(FROM, "1");
+        addRules();
+        put(FROM, "2");
+        replicate(Scope.PENDING);
+        tag(TO, "there");
+        S3Request acl = S3Request.of("PUT", TO, "k").with("acl", "");
+        client.call(acl.withHeaders(Map.of("x-amz-acl", "public-read")));
+        refusesCommits = true;
+
+        replicate(Scope.EXISTING);
+
+        assertThat(versions(TO)).hasSize(1);
+        assertThat(tags(TO)).contains("there");
+        assertThat(client.read(S3Request.of("GET", TO, "k").with("acl", "")))
+                .asString(UTF_8)
+                .contains("AllUsers");
+        assertThat(exceptions()).singleElement().asString().contains("refused");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUndeletedVersionKeepsTheTagsOfItsCopy(boolean keepsIds) throws IOException {
+        target = new ReplicationTarget("other", TO, keepsIds);
+        addRules();
+        put(FROM, "1");
+        replicate(Scope.PENDING);
+        tag(TO, "there");
+        String copy = versions(TO).getFirst().id();
+        removeNewest(FROM);
+        undelete();
+
+        replicate(Scope.PENDING);
+
+        assertThat(client.read(S3Request.of("GET", TO, "k").with("tagging", "").with("versionId", copy)))
+                .asString(UTF_8)
+                .contains("there");
+        assertThat(versions(TO)).hasSize(keepsIds ? 1 : 2);
+        assertThat(exceptions())
+                .isEqualTo(keepsIds ? List.of("its copy differs in the tags") : List.of());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUndeletedVersionIsSentAgainAndMayBeHiddenAtTheTarget(boolean isHidden)
+            throws IOException {
+        addRules();
+        put(FROM, "1");
+        replicate(Scope.PENDING);
+        removeNewest(FROM);
+        removeNewest(TO);
+        if (isHidden) {
+            put(TO, "2");
+        }
+        undelete();
+
+        replicate(Scope.PENDING);
+
+        assertThat(versions(TO).getLast().id()).isEqualTo(versions(FROM).getFirst().id());
+        assertThat(exceptions()).hasSize(isHidden ? 1 : 0);
+    }
+
+    @Test
+    void anUndeletedVersionKeepsItsIdWhenItIsSentAgain() throws IOException {
+        addRules();
+        put(FROM, "1");
+        List<ListedKeyVersion> original = versions(FROM);
+        removeNewest(FROM);
+        undelete();
+        replicate(Scope.PENDING);
+        removeNewest(TO);
+
+        replicate(Scope.DELIVERED);
+
+        assertThat(versions(FROM)).isEqualTo(original);
+        assertThat(versions(TO)).isEqualTo(original);
+    }
+
+    @Test
+    void aTenantsBucketIsATargetOnlyWithTheTenantsKey() throws IOException {
+        addRules();
+        put(FROM, "1");
+        tag(FROM, "here");
+        client.call(S3Request.of("DELETE", FROM, "k"));
+        try (RawS3Client tenant = MemoryGateway.connectAsTenant(gateway);
+                RawS3Client root = MemoryGateway.connect(gateway)) {
+            client.call(S3Request.of("DELETE", TO, ""));
+            tenant.call(S3Request.of("PUT", TO, ""));
+            setVersioning(TO, "Enabled");
+            RemoteBucket.current(root, TO).confineToRootsAccount();
+            assertThatThrownBy(() -> root.call(S3Request.of("PUT", TO, "k")))
+                    .hasMessageContaining("403");
+            RemoteBucket.current(tenant, TO).confineToRootsAccount();
+
+            replicate(Scope.DELIVERED, new RemoteBucket(tenant, TO, true, false));
+            replicate(Scope.DELIVERED, new RemoteBucket(tenant, TO, true, false));
+        }
+
+        assertThat(versions(TO)).isEqualTo(versions(FROM));
+        assertThat(exceptions()).isEmpty();
+    }
+
+    private void removeNewest(String bucket) throws IOException {
+        String id = versions(bucket).getFirst().id();
+        client.call(S3Request.of("DELETE", bucket, "k").with("versionId", id));
+    }
+
+    private void undelete() {
+        var undeletion =
+                new Undeletion(
+                        metadata,
+                        row(FROM),
+                        new Undeletion.Scope(metadata.history().fromMs(), true),
+                        metadata.history().endsMs(),
+                        RequestOrigin.UNKNOWN,
+                        UUID::randomUUID,
+                        () -> _ -> Optional.empty());
+        assertThat(undeletion.undo(undeletion.changes("", "", 9).changes(), (_, _, _, _) -> true, false))
+                .singleElement()
+                .matches(RestoreStep::changes);
+    }
+
     private void migrate() throws IOException {
         new BucketMigration(client, FROM, client, TO, RunMode.COPY, false, ledger).run();
     }
@@ -228,6 +385,10 @@ class KeyReplicationTest {
     }
 
     private void replicate(Scope scope) throws IOException {
+        replicate(scope, remote(TO));
+    }
+
+    private void replicate(Scope scope, RemoteBucket to) throws IOException {
         var link =
                 new KeyReplication.Link(
                         metadata,
@@ -236,7 +397,7 @@ class KeyReplicationTest {
                         metadata.setting(FROM, BucketSetting.REPLICATION).orElseThrow(),
                         ReplicationRules.parse(RULES.getBytes(UTF_8)),
                         remote(FROM),
-                        remote(TO),
+                        to,
                         ledger);
         var _ = new KeyReplication(link, "k", scope).run(0);
     }
@@ -284,6 +445,9 @@ class KeyReplicationTest {
                 (_, method, arguments) -> {
                     if (arguments != null && arguments[0] instanceof ForKey command) {
                         commands.add(command);
+                    }
+                    if (refusesCommits && arguments != null && arguments[0] instanceof CommitObject) {
+                        return new ObjectRejected(Rejection.INVALID_ARGUMENT, "refused");
                     }
                     Object result = method.invoke(real, arguments);
                     return result instanceof Metadata view ? recording(view) : result;

@@ -31,6 +31,15 @@ class TwinsTest {
     }
 
     @Test
+    void millisecondsMustAgreeIfBothSidesHaveThem() {
+        var exact = List.of(new ListedKeyVersion("k", "a", false, false, "e", 1, 5_200));
+        assertThat(Twins.find(version(1, 5_200), null, exact, false)).isEqualTo("a");
+        assertThat(Twins.find(version(1, 5_201), null, exact, false)).isNull();
+        assertThat(Twins.find(FIRST, null, exact, false)).isEqualTo("a");
+        assertThat(Twins.find(version(1, 5_201), null, List.of(listed("a")), false)).isEqualTo("a");
+    }
+
+    @Test
     void atCyxCloudOnlyOriginalsWithoutAReplicaHaveTwins() {
         String id = FIRST.name().text();
         assertThat(Twins.isPossible(version(1, 5_001), null, true)).isTrue();
