@@ -28,6 +28,7 @@ import io.cyxcloud.placement.object.core.NotificationDeriver;
 import io.cyxcloud.placement.object.core.ObjectDecider;
 import io.cyxcloud.placement.object.core.ObjectFold;
 import io.cyxcloud.placement.object.core.ObjectState;
+import io.cyxcloud.placement.object.core.PurgeDecider;
 import io.cyxcloud.placement.object.core.StreamLease;
 import io.cyxcloud.placement.runtime.Aggregate;
 import io.cyxcloud.placement.runtime.Change;
@@ -212,9 +213,15 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         boolean mayBeSweep = decided.command() instanceof ChangeClone;
         for (ObjectEvent event : mayBeSweep ? decided.effects().events() : decided.events()) {
             if (event instanceof ObjectPurged purged && !purged.bucket().equals(SystemBucket.ID)) {
-                purges.add(purged, at);
+                purges.add(purged.bucket(), purged.key(), purged.requestedBy(), at);
                 tables.claims().forgetBaseline(purged);
             }
+        }
+        // A rejected command stays in the log, which the pass of its purge may have replaced.
+        if (decided.reply() instanceof ObjectRejected
+                && decided.command() instanceof ForKey write
+                && PurgeDecider.mayRepeatPurged(write, decided.before().history().purgedMs())) {
+            purges.add(write.bucket(), write.key(), "the cluster, after a late copy", at);
         }
         if (decided.command() instanceof AdvancePurge purge) {
             purges.complete(purge.purgedOffset());

@@ -1,7 +1,7 @@
 package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.object.ObjectEvent.ObjectPurged;
+import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
 import io.cyxcloud.placement.api.row.PurgeRow;
 import io.cyxcloud.placement.store.Rows;
@@ -28,15 +28,14 @@ final class PurgeTables {
         this.rows = rows;
     }
 
-    void add(ObjectPurged event, CommandTimestamp at) {
+    void add(BucketId bucket, String key, String by, CommandTimestamp at) {
         PurgeRow last = last();
-        String by = event.requestedBy();
         rows.put(
                 PURGE,
                 ObjectKeys.pendingPurge(at.offset()),
                 new PurgeRow(
-                        event.bucket(),
-                        event.key(),
+                        bucket,
+                        key,
                         by.substring(0, Math.min(by.length(), REQUESTER_CHARS_MAX)),
                         at.logMs(),
                         at.offset(),

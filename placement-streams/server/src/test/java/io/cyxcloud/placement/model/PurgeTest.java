@@ -8,19 +8,27 @@ import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.PartReference;
 import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.object.WriteCondition.Imported;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
 import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
+import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.RemnantKind;
 import io.cyxcloud.placement.api.query.StoredVersion;
 import io.cyxcloud.placement.api.row.PurgeRow;
+import io.cyxcloud.placement.object.core.Given;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -29,6 +37,8 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What a purge waits for, and what it hastens. The history window is 5 hours and a lease 1 hour.
@@ -60,6 +70,53 @@ final class PurgeTest {
                 .extracting(PurgeRow::key)
                 .containsExactly("late");
         assertThat(pending().stream().mapToLong(PurgesResponse::count).sum()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"import", "multipart import", "restore"})
+    void aLateCopyInTheLogMakesItsPurgePendingAgain(String kind) {
+        at.put("k", at.inline(), 0);
+        ObjectVersion version = at.current("k").version();
+        at.advance(1);
+        at.purge("k");
+        at.put("k", at.inline(), 0);
+        Iterator<PurgesResponse> partitions = pending().iterator();
+        at.broadcast(() -> new AdvancePurge(at.command(), 0, partitions.next().lastOffset()));
+        at.metadata.execute(importOf(version.withModifiedMs(at.nowMs + 60_000)));
+        assertThat(pending()).flatExtracting(PurgesResponse::oldest).isEmpty();
+
+        ObjectReply reply =
+                switch (kind) {
+                    case "import" -> at.metadata.execute(importOf(version));
+                    case "restore" -> at.put("k", at.inline(), version.modifiedMs());
+                    default -> at.metadata.execute(completionOf(version));
+                };
+
+        assertThat(reply).isInstanceOf(ObjectReply.ObjectRejected.class);
+        assertThat(pending())
+                .flatExtracting(PurgesResponse::oldest)
+                .extracting(PurgeRow::key)
+                .containsExactly("k");
+    }
+
+    private CommitObject importOf(ObjectVersion version) {
+        return CommitObject.withoutAnnotations(
+                at.command(), at.bucket, "k", version, new Imported(null, "", null));
+    }
+
+    private CompleteUpload completionOf(ObjectVersion version) {
+        return new CompleteUpload(
+                at.command(),
+                at.bucket,
+                "k",
+                Given.upload(1),
+                version.id(),
+                List.of(new PartReference(1, "e")),
+                new Imported(null, "", null),
+                version.modifiedMs(),
+                null,
+                RequestOrigin.UNKNOWN,
+                Bytes.EMPTY);
     }
 
     @Test

@@ -54,7 +54,6 @@ public final class CompleteMultipartUpload implements OperationHandler {
         UploadId upload = Parameters.uploadId(call.query());
         WriteCondition condition =
                 ImportHeaders.condition(call, Parameters.writeCondition(call.headers()));
-        ImportHeaders.requireNotPurged(call);
         BucketId bucket = call.bucket();
         XmlElement request =
                 XmlElement.parse(

@@ -74,6 +74,7 @@ public final class PutObject implements OperationHandler {
                                 Bytes.EMPTY,
                                 Bytes.EMPTY),
                         attributes);
+        ImportHeaders.requireNotPurged(call); // The upload may have outlasted a whole purge.
         ObjectReply.ObjectWritten written =
                 S3ErrorMapper.written(
                         call.execute(

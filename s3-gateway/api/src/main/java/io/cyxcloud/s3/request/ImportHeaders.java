@@ -95,7 +95,9 @@ public final class ImportHeaders {
 
     /**
      * Rejects an import that may be a purged version, before any of it reaches the log or a disk.
-     * The partition repeats the check, but only after the command has been appended.
+     * The partition repeats the check after the append, and then makes the purge pending again.
+     * That is also due for a multipart upload that began before the purge, so its completion is
+     * left to the partition.
      */
     public static void requireNotPurged(S3Call call) {
         if (call.headers().has(TIME)

@@ -77,6 +77,7 @@ class KeyReplicationTest {
     private final AtomicBoolean failsNextRead = new AtomicBoolean();
     private final List<ForKey> commands = new CopyOnWriteArrayList<>();
     private volatile boolean refusesCommits;
+    private volatile Runnable afterPurgeCheck = () -> {};
     private ReplicationTarget target = new ReplicationTarget("first", TO, true);
     @AutoClose private S3Gateway gateway;
     @AutoClose private RawS3Client client;
@@ -218,6 +219,23 @@ class KeyReplicationTest {
         commands.clear();
 
         replicate(Scope.DELIVERED);
+
+        assertThat(commands).isEmpty();
+        assertThat(exceptions()).singleElement().asString().contains("was purged");
+    }
+
+    @Test
+    void aPurgeDuringTheUploadKeepsTheReplicaOutOfTheLog() throws IOException {
+        addRules();
+        put(FROM, "1");
+        put(TO, "1");
+        var id = new CommandId(UUID.randomUUID());
+        var purge =
+                new PurgeObject(id, row(TO).bucket(), "k", null, "", false, RequestOrigin.UNKNOWN);
+        afterPurgeCheck = () -> metadata.execute(purge);
+        commands.clear();
+
+        replicate(Scope.PENDING);
 
         assertThat(commands).isEmpty();
         assertThat(exceptions()).singleElement().asString().contains("was purged");
@@ -450,6 +468,9 @@ class KeyReplicationTest {
                         return new ObjectRejected(Rejection.INVALID_ARGUMENT, "refused");
                     }
                     Object result = method.invoke(real, arguments);
+                    if (method.getName().equals("purgedMs")) {
+                        afterPurgeCheck.run();
+                    }
                     return result instanceof Metadata view ? recording(view) : result;
                 });
     }

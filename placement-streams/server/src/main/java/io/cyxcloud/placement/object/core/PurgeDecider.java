@@ -3,10 +3,14 @@ package io.cyxcloud.placement.object.core;
 import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
 
 import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
 import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectPurged;
+import io.cyxcloud.events.object.WriteCondition.Imported;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
@@ -125,6 +129,23 @@ public final class PurgeDecider {
                                 withAnnotations(state, purged),
                                 logMs)
                         .events();
+    }
+
+    /**
+     * Returns whether an import, a replica or a restore may have put a purged version into the log.
+     *
+     * @param purgedMs the time of the key's latest purge in Unix ms, or 0 if there was none
+     */
+    public static boolean mayRepeatPurged(ObjectCommand command, long purgedMs) {
+        return switch (command) {
+            case CommitObject commit when commit.restoredFromMs() > 0 ->
+                    Imported.mayBePurged(commit.restoredFromMs(), purgedMs);
+            case CommitObject commit when commit.condition() instanceof Imported ->
+                    Imported.mayBePurged(commit.version().modifiedMs(), purgedMs);
+            case CompleteUpload complete when complete.condition() instanceof Imported ->
+                    Imported.mayBePurged(complete.atMs(), purgedMs);
+            default -> false;
+        };
     }
 
     private static Decision<ObjectEvent, ObjectReply> purged(
