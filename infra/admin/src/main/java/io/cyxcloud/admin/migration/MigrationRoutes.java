@@ -193,7 +193,12 @@ public final class MigrationRoutes {
                                             readsThrough)
                                     .withRate(request.rate())
                                     .withProgress(startAfter(found, mode));
-                    job = secrets.encrypt(found.map(job::replacing).orElse(job), request.source());
+                    job =
+                            found.isPresent()
+                                    ? job.replacing(found.get())
+                                    : Migration.first(
+                                            store.metadata(), job, System.currentTimeMillis());
+                    job = secrets.encrypt(job, request.source());
                     return Optional.of(attaches ? job.withLease(job.lease().next(STARTING)) : job);
                 };
         JobRow started = store.compute(id, replace).orElseThrow();

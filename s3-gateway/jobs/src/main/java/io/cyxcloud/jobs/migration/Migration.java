@@ -1,6 +1,7 @@
 package io.cyxcloud.jobs.migration;
 
 import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.events.job.JobLease;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.json.Json;
@@ -57,6 +58,16 @@ public record Migration(JobRow job) {
                             job.spec().bucket(),
                             job.lease().epoch()));
         }
+    }
+
+    /**
+     * Returns a job that replaces none. An undeleted bucket keeps the claims of the job that ended
+     * with it, and only a later epoch can release them. No count of takeovers reaches a Unix time.
+     */
+    public static JobRow first(Metadata metadata, JobRow job, long nowMs) {
+        return hasClaims(metadata, job.spec().bucket())
+                ? job.withLease(new JobLease(job.lease().owner(), nowMs, job.lease().renewedMs()))
+                : job;
     }
 
     static boolean hasClaims(Metadata metadata, BucketId bucket) {

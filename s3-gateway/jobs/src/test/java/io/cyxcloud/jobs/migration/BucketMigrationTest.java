@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.bucket.BucketCommand.UndeleteBucket;
 import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.events.job.JobLease;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.job.JobSpec;
 import io.cyxcloud.events.job.JobState;
@@ -144,6 +146,28 @@ class BucketMigrationTest {
         assertThat(metadata.isClaimed(bucket, "k")).isEqualTo(remains);
         assertThat(problems(RunMode.COPY)).isEmpty();
         assertThat(status(request("GET", "k"))).isEqualTo(remains ? 404 : 200);
+    }
+
+    @Test
+    void aCancellationAlsoReleasesTheClaimsOfAnUndeletedBucket() throws IOException {
+        minio.put("k", "old");
+        attach();
+        jobs.update(JOB, job -> job.withLease(new JobLease("", 7, 0)));
+        client.call(request("DELETE", "k"));
+        jobs.update(JOB, job -> new Migration(job).detached(JobState.FINISHED));
+        client.call(request("DELETE", ""));
+        var deletion = metadata.deletedBucketsNamed(BUCKET).getFirst().deletion();
+        var id = new CommandId(UUID.randomUUID());
+        var _ = metadata.execute(new UndeleteBucket(id, BUCKET, bucket, deletion, 0, 0));
+        assertThat(metadata.job(JOB)).isEmpty();
+        assertThat(metadata.isClaimed(bucket, "k")).isTrue();
+
+        attach();
+        assertThat(metadata.job(JOB).orElseThrow().lease().epoch()).isGreaterThan(7);
+        jobs.update(JOB, job -> new Migration(job).detached(JobState.CANCELLED));
+        Migration.releaseCancelledClaims(metadata, BUCKET);
+
+        assertThat(metadata.isClaimed(bucket, "k")).isFalse();
     }
 
     @Test
@@ -360,7 +384,8 @@ class BucketMigrationTest {
     private void attach() {
         String plan = Json.text(new Migration.Plan(minio.store().endpoint(), RunMode.COPY, true));
         var spec = new JobSpec(JOB, JobKind.MIGRATION, BUCKET, bucket, "", "", "", 0, plan, true);
-        jobs.start(new JobSecrets(keys).encrypt(JobRow.of(spec), minio.store()));
+        JobRow job = Migration.first(metadata, JobRow.of(spec), 1_000);
+        jobs.start(new JobSecrets(keys).encrypt(job, minio.store()));
     }
 
     /** Bypasses the cache of buckets without a source. */
