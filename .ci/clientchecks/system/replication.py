@@ -30,7 +30,7 @@ def move(minio, server):
     endpoints = ["--source-endpoint", minio.endpoint, "--endpoint", server.endpoint]
     command = [CYXCLOUD, "mv", "s3://moved/k", "s3://moved/copy", *endpoints]
     output = run(*command, env=server.command_env, check=False)
-    require("ignores If-Match on DELETE. Use cp and then rm" in " ".join(output.split()), output)
+    require("use --accept-loss" in " ".join(output.split()), output)
     require_equal([one[0] for one in versions(minio, "moved")], ["k"])
     require_equal(versions(server, "moved"), [])
 

@@ -146,7 +146,7 @@ public final class ReplicationRoutes {
                 throw e;
             }
             throw AdminException.conflict(
-                    name + " belongs to another account. Use a key of that account");
+                    name + " belongs to another account. Use a key of that account, with s3:ListAllMyBuckets");
         }
     }
 

@@ -47,15 +47,23 @@ final class CopyArguments {
 
     @Mixin private TransferOptions options = new TransferOptions();
 
+    /** What happens to a source after its copy. */
+    enum Source {
+        KEPT,
+        DELETED,
+        /** Also at a store that cannot protect a concurrent change. */
+        DELETED_ACCEPTING_LOSS
+    }
+
     /** Copies or moves, prints the result, and returns the exit code. */
-    int run(CommandSpec spec, boolean moves, Function<Outcome, Record> result) throws IOException {
+    int run(CommandSpec spec, Source fate, Function<Outcome, Record> result) throws IOException {
         TransferLocation source = TransferLocation.parse(from);
         TransferLocation target = TransferLocation.parse(to);
         return options.run(
                 source,
                 target,
                 transfers -> {
-                    Outcome outcome = transfer(spec, moves, transfers, source, target);
+                    Outcome outcome = transfer(spec, fate, transfers, source, target);
                     Terminal.printResult(spec, json, result.apply(outcome));
                     return outcome.failed() == 0 ? 0 : 1;
                 });
@@ -63,7 +71,7 @@ final class CopyArguments {
 
     private Outcome transfer(
             CommandSpec spec,
-            boolean moves,
+            Source fate,
             Transfers transfers,
             TransferLocation source,
             TransferLocation target)
@@ -79,10 +87,11 @@ final class CopyArguments {
                 !recursive && isDirectory(target) ? target.resolve(source.fileName()) : target;
         long sizeBytes = items.stream().mapToLong(TransferItem::sizeBytes).sum();
         try (TransferProgress progress = Terminal.progress(spec, items.size(), sizeBytes)) {
-            if (moves && recursive) {
-                new Moves(transfers).move(source, into, items, progress);
-            } else if (moves) {
-                new Moves(transfers).move(source, into, items.getFirst(), progress);
+            Moves moves = new Moves(transfers, fate == Source.DELETED_ACCEPTING_LOSS);
+            if (fate != Source.KEPT && recursive) {
+                moves.move(source, into, items, progress);
+            } else if (fate != Source.KEPT) {
+                moves.move(source, into, items.getFirst(), progress);
             } else if (recursive) {
                 transfers.copy(source, into, items, progress);
             } else {

@@ -26,6 +26,6 @@ public final class CopyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        return arguments.run(spec, false, outcome -> outcome);
+        return arguments.run(spec, CopyArguments.Source.KEPT, outcome -> outcome);
     }
 }

@@ -1,5 +1,7 @@
 package io.cyxcloud.cli.transfer;
 
+import io.cyxcloud.cli.transfer.CopyArguments.Source;
+import picocli.CommandLine.Option;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -21,6 +23,12 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class MoveCommand implements Callable<Integer> {
 
+    @Option(
+            names = "--accept-loss",
+            description =
+                    "Move from another store without versioning, where a concurrent change of the source can be lost.")
+    private boolean acceptsLoss;
+
     @Mixin private CopyArguments arguments = new CopyArguments();
     @Spec private CommandSpec spec;
 
@@ -35,7 +43,7 @@ public final class MoveCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         return arguments.run(
                 spec,
-                true,
+                acceptsLoss ? Source.DELETED_ACCEPTING_LOSS : Source.DELETED,
                 all -> new Done(all.copied(), all.failed(), all.bytes(), all.seconds()));
     }
 }

@@ -275,7 +275,7 @@ class TransferCommandsIT {
                 TransferProgress progress =
                         new TransferProgress(new PrintWriter(new StringWriter()), false, 1, 0)) {
             Transfers transfers = new Transfers(from, to, new CopySettings(null, true));
-            Moves moves = new Moves(transfers);
+            Moves moves = new Moves(transfers, false);
             TransferLocation.Remote object = TransferLocation.remote(source);
             assertThatThrownBy(() ->
                             moves.move(
@@ -327,7 +327,7 @@ class TransferCommandsIT {
                         var progress =
                                 new TransferProgress(
                                         new PrintWriter(new StringWriter()), false, 1, 0)) {
-                    Moves moves = new Moves(new Transfers(from));
+                    Moves moves = new Moves(new Transfers(from), false);
                     var to = TransferLocation.parse(file + "-first");
                     assertThatThrownBy(() -> moves.move(object, to, from.find(object), progress))
                             .hasMessageContaining("not deleted: HTTP 412");

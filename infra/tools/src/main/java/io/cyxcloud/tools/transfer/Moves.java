@@ -39,9 +39,14 @@ public final class Moves {
     private final SourceDeletion deletion;
     private final Map<String, Object> inodeLocks = new ConcurrentHashMap<>();
 
-    public Moves(Transfers transfers) {
+    /**
+     * Prepares moves.
+     *
+     * @param acceptsLoss whether to delete at a store that cannot protect a concurrent change
+     */
+    public Moves(Transfers transfers, boolean acceptsLoss) {
         this.transfers = transfers;
-        this.deletion = new SourceDeletion(transfers.source());
+        this.deletion = new SourceDeletion(transfers.source(), acceptsLoss);
     }
 
     /** Moves one file or object. */
@@ -130,14 +135,14 @@ public final class Moves {
                 if (to instanceof Local) {
                     requireKept(from, lostInFile(before), "cannot be stored in a file");
                 }
-                SourceDeletion.Prepared prepared = deletion.prepare(object);
+                Runnable delete = deletion.prepare(object, before);
                 transfers.copyObject(AttributePath.MV, object, before, to, item, progress);
-                // At another store, the condition on a delete covers at most the ETag and time.
+                // At another store, the condition on a delete covers at most the ETag.
                 if (!before.equals(transfers.read(AttributePath.MV, object, to))) {
                     throw new OperatorException(
                             from + " changed during the copy, and was not deleted");
                 }
-                prepared.delete(before);
+                delete.run();
             }
         }
         progress.fileCompleted();

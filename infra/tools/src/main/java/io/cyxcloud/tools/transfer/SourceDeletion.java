@@ -1,5 +1,6 @@
 package io.cyxcloud.tools.transfer;
 
+import io.cyxcloud.s3.object.ObjectReads;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.copy.RemoteVersion;
@@ -21,92 +22,71 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the sources of moves, without losing a write that follows their last read. Some stores
- * reject {@code If-Match} on a DELETE, and MinIO 2025-01 ignores it. So one of these must hold:
+ * Deletes the sources of moves, without losing a change that follows their last read. S3's own
+ * condition cannot ensure that: an ETag misses new attributes, and MinIO 2025-01 ignores {@code
+ * If-Match} on a DELETE. So one of these must hold, unless the user accepts the loss:
  *
  * <ul>
+ *   <li>The store is CyxCloud, whose revision tag covers the attributes.
  *   <li>The deletion only adds a marker. That is removed again unless it covers the copied version.
- *   <li>The store honors the condition. CyxCloud does, and another store is tested once.
  * </ul>
- *
- * <p>An ETag misses an overwrite with the same bytes, so the condition includes the modification
- * time where the test shows that the store compares it.
  *
  * <p>Blocking and thread-safe.
  */
 final class SourceDeletion {
     private static final String VERSION_ID = "x-amz-version-id";
-    private static final String PROBE_PREFIX = ".cyxcloud-mv-probe-";
-
-    /** The deletion of one object. */
-    interface Prepared {
-        /** Deletes the object if it is still this version, or throws {@link OperatorException}. */
-        void delete(RemoteVersion copied);
-    }
-
-    private enum Source {
-        CYXCLOUD,
-        VERSIONED,
-        OTHER
-    }
-
-    /**
-     * How a bucket treats conditions.
-     *
-     * @param doubt why {@code If-Match} cannot be relied on; empty if it can
-     */
-    private record Conditions(String doubt, boolean comparesTime) {}
 
     private final S3Endpoint endpoint;
-    private final Map<String, Source> sources = new ConcurrentHashMap<>();
-    private final Map<String, Conditions> probed = new ConcurrentHashMap<>();
+    private final boolean acceptsLoss;
+    private final Map<String, Boolean> versioned = new ConcurrentHashMap<>();
 
-    SourceDeletion(S3Endpoint endpoint) {
+    SourceDeletion(S3Endpoint endpoint, boolean acceptsLoss) {
         this.endpoint = endpoint;
+        this.acceptsLoss = acceptsLoss;
     }
 
     /** Throws if no object in the bucket of this one can be deleted safely. */
     void requirePossible(Remote object) {
-        if (sourceOf(object) == Source.OTHER) {
-            requireCondition(object, "is not known to keep all versions");
-        }
-    }
-
-    /** Must precede the copy. Throws if the object cannot be deleted safely. */
-    Prepared prepare(Remote object) {
-        requirePossible(object);
-        if (sourceOf(object) == Source.VERSIONED) {
-            String id = keptVersion(object);
-            if (id != null) {
-                return copied -> hide(object, copied, id);
-            }
-            requireCondition(object, "does not keep or list the versions of " + object.key());
-        }
-        Conditions conditions = probed.get(object.bucket());
-        return conditions != null && conditions.comparesTime()
-                ? copied ->
-                        send(
-                                object,
-                                conditional(
-                                        object, copied.entityTag(), copied.listed().modifiedMs()))
-                : copied -> send(object, conditional(object, copied.entityTag()));
-    }
-
-    private Source sourceOf(Remote object) {
-        return sources.computeIfAbsent(
-                object.bucket(),
-                _ ->
-                        isCyxCloud(object)
-                                ? Source.CYXCLOUD
-                                : keepsVersions(object) ? Source.VERSIONED : Source.OTHER);
-    }
-
-    private boolean isCyxCloud(Remote object) {
+        Headers head;
         try {
-            return "CyxCloud".equals(endpoint.head(object, null).first("server"));
+            head =
+                    call(
+                            object.request("HEAD", null)
+                                    .withHeaders(Map.of(ObjectReads.REVISION, "true")));
         } catch (OperatorException _) {
-            return false; // The move of this object reports the failure.
+            return; // The move of this object reports the failure.
         }
+        if (!head.has(ObjectReads.REVISION) && !isVersioned(object)) {
+            requireAcceptance(object);
+        }
+    }
+
+    /**
+     * Returns the action that deletes an object if it is still this version. Call it before the
+     * copy. Both throw {@link OperatorException} if the object cannot be deleted safely.
+     */
+    Runnable prepare(Remote object, RemoteVersion copied) {
+        if (!copied.entityTag().equals(copied.listed().etag())) {
+            return () -> send(object, conditional(object, copied.entityTag()));
+        }
+        String id = isVersioned(object) ? keptVersion(object) : null;
+        if (id != null) {
+            return () -> hide(object, copied, id);
+        }
+        requireAcceptance(object);
+        return () -> deleteElsewhere(object, copied);
+    }
+
+    private void requireAcceptance(Remote object) {
+        if (!acceptsLoss) {
+            throw new OperatorException(
+                    "mv could destroy a concurrent change of %s, because the store is not known to keep its versions. Enable versioning there, or stop all writers and use --accept-loss"
+                            .formatted(object));
+        }
+    }
+
+    private boolean isVersioned(Remote object) {
+        return versioned.computeIfAbsent(object.bucket(), _ -> keepsVersions(object));
     }
 
     /** MinIO can exclude prefixes from versioning. */
@@ -152,7 +132,7 @@ final class SourceDeletion {
             throw new OperatorException(
                     object + " was copied, but not deleted: its bucket's versioning has changed");
         }
-        String marker = addMarker(object, copied);
+        String marker = deleteElsewhere(object, copied);
         if (marker == null) {
             throw new OperatorException(
                     object + " was deleted, but the store named no marker; check its versions");
@@ -167,7 +147,8 @@ final class SourceDeletion {
         }
     }
 
-    private @Nullable String addMarker(Remote object, RemoteVersion copied) {
+    /** Deletes at another store, and returns the id of the marker if it names one. */
+    private @Nullable String deleteElsewhere(Remote object, RemoteVersion copied) {
         try {
             return send(object, conditional(object, copied.entityTag())).first(VERSION_ID);
         } catch (OperatorException e) {
@@ -208,86 +189,6 @@ final class SourceDeletion {
         } catch (OperatorException e) {
             return "Remove the delete marker %s yourself (%s)".formatted(marker, e.getMessage());
         }
-    }
-
-    private void requireCondition(Remote object, String lack) {
-        String doubt = probed.computeIfAbsent(object.bucket(), _ -> probe(object)).doubt();
-        if (!doubt.isEmpty()) {
-            throw new OperatorException(
-                    "mv could delete a concurrent write, because the bucket %s %s, and %s. Use cp and then rm"
-                            .formatted(object.bucket(), lack, doubt));
-        }
-    }
-
-    /** Tries a wrong condition on a new object, in a directory that the caller may change. */
-    private Conditions probe(Remote beside) {
-        String directory = beside.key().substring(0, beside.key().lastIndexOf('/') + 1);
-        Remote probe = new Remote(beside.bucket(), directory + PROBE_PREFIX + UUID.randomUUID());
-        Headers created;
-        try {
-            created = call(probe.request("PUT", null));
-        } catch (OperatorException e) {
-            return new Conditions(
-                    "If-Match on DELETE cannot be tested (writing %s: %s)"
-                            .formatted(probe, e.getMessage()),
-                    false);
-        }
-        Set<String> versions = new HashSet<>(created.all(VERSION_ID));
-        String doubt = "the store ignores If-Match on DELETE";
-        try {
-            versions.addAll(call(conditional(probe, "0".repeat(32))).all(VERSION_ID));
-        } catch (OperatorException e) {
-            doubt =
-                    RejectedRequestException.statusOf(e) == 412
-                            ? ""
-                            : "If-Match on DELETE fails (%s)".formatted(e.getMessage());
-        }
-        boolean comparesTime = doubt.isEmpty() && comparesTime(probe, versions);
-        try {
-            if (!created.has(VERSION_ID)) {
-                versions.addAll(call(probe.request("DELETE", null)).all(VERSION_ID));
-            }
-            versions.forEach(id -> endpoint.call(probe.request("DELETE", id), ""));
-        } catch (OperatorException e) {
-            return new Conditions(
-                    "the test object %s cannot be removed (%s)".formatted(probe, e.getMessage()),
-                    false);
-        }
-        return new Conditions(doubt, comparesTime);
-    }
-
-    /**
-     * Returns whether a wrong time keeps the probe, and the right one deletes it. A store that
-     * compares fractions of a second would reject both.
-     *
-     * @param versions receives the ids of the markers that this creates
-     */
-    private boolean comparesTime(Remote probe, Set<String> versions) {
-        try {
-            ListedKeyVersion found =
-                    endpoint.request(_ ->
-                            RemoteBucket.described(probe.key(), null, endpoint.head(probe, null)));
-            return !deletes(conditional(probe, found.etag(), found.modifiedMs() - 1_000), versions)
-                    && deletes(conditional(probe, found.etag(), found.modifiedMs()), versions);
-        } catch (OperatorException _) {
-            return false; // Most stores do not implement the header.
-        }
-    }
-
-    private boolean deletes(S3Request conditional, Set<String> versions) {
-        try {
-            versions.addAll(call(conditional).all(VERSION_ID));
-            return true;
-        } catch (OperatorException e) {
-            requireStatus(e, 412);
-            return false;
-        }
-    }
-
-    private static S3Request conditional(Remote object, String entityTag, long modifiedMs) {
-        return conditional(object, entityTag)
-                .withHeaders(
-                        Map.of("x-amz-if-match-last-modified-time", HttpDate.format(modifiedMs)));
     }
 
     private static S3Request conditional(Remote object, String entityTag) {

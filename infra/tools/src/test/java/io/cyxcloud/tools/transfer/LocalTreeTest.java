@@ -98,7 +98,7 @@ class LocalTreeTest {
 
         try (TransferProgress progress = progress()) {
             transfers.copy(new Local(tree), BUCKET, items, progress);
-            new Moves(transfers).move(new Local(tree), BUCKET, items, progress);
+            new Moves(transfers, false).move(new Local(tree), BUCKET, items, progress);
         }
 
         assertThat(errors.toString().lines()).hasSize(6).allMatch(one -> one.endsWith("rename it"));
@@ -128,7 +128,7 @@ class LocalTreeTest {
                 .hasMessageContaining("nothing was deleted");
         try (TransferProgress progress = progress()) {
             assertThatThrownBy(() ->
-                            new Moves(transfers).move(new Local(tree), BUCKET, items, progress))
+                            new Moves(transfers, false).move(new Local(tree), BUCKET, items, progress))
                     .hasMessageContaining("nothing was deleted");
         }
         assertThat(List.of(first, outside.resolve("file"))).allMatch(Files::exists);

@@ -48,8 +48,6 @@ class SourceDeletionTest {
     /** Newest first. */
     private final List<Version> versions = new CopyOnWriteArrayList<>();
 
-    private final List<String> written = new CopyOnWriteArrayList<>();
-
     /** Methods with the beginnings of their queries. */
     private final Set<String> denied = ConcurrentHashMap.newKeySet();
 
@@ -60,9 +58,7 @@ class SourceDeletionTest {
     private final S3Endpoint endpoint;
     private final Path tree;
     private volatile Condition condition = Condition.IGNORED;
-    private volatile Condition timeCondition = Condition.IGNORED;
-    private volatile String modified = "Mon, 04 Mar 2019 05:06:07 GMT";
-    private volatile String timeSuffix = "";
+    private boolean acceptsLoss;
     private volatile String versioning = "";
     private volatile Runnable atRead = () -> {};
     private volatile Runnable beforeDeletion = () -> {};
@@ -88,6 +84,7 @@ class SourceDeletionTest {
 
     @ParameterizedTest
     @CsvSource({
+        "HONORED,''",
         "IGNORED,''",
         "REJECTED,''",
         "IGNORED,<Status>Suspended</Status>",
@@ -98,23 +95,21 @@ class SourceDeletionTest {
         condition = treatment;
         versioning = setting;
 
-        assertThatThrownBy(() -> move("k")).hasMessageContaining("Use cp and then rm");
-        assertThatThrownBy(() -> moveAll("k")).hasMessageContaining("Use cp and then rm");
+        assertThatThrownBy(() -> move("k")).hasMessageContaining("use --accept-loss");
+        assertThatThrownBy(() -> moveAll("k")).hasMessageContaining("use --accept-loss");
 
         assertThat(tree).isEmptyDirectory();
         assertThat(versions).extracting(Version::content).containsExactly("old");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"GET versioning", "GET encoding-type", "PUT "})
+    @ValueSource(strings = {"GET versioning", "GET encoding-type"})
     void whatCannotBeCheckedIsRefused(String request) {
-        boolean isProbe = request.startsWith("PUT");
-        condition = isProbe ? Condition.HONORED : Condition.IGNORED;
-        versioning = isProbe ? "" : ENABLED;
+        versioning = ENABLED;
         put("k", "old");
         denied.add(request);
 
-        assertThatThrownBy(() -> move("k")).hasMessageContaining("Use cp and then rm");
+        assertThatThrownBy(() -> move("k")).hasMessageContaining("use --accept-loss");
 
         assertThat(tree).isEmptyDirectory();
         assertThat(versions).extracting(Version::content).containsExactly("old");
@@ -125,43 +120,29 @@ class SourceDeletionTest {
         put("d/", "old");
         versioning = ENABLED;
 
-        assertThatThrownBy(() -> move("d/")).hasMessageContaining("Use cp and then rm");
+        assertThatThrownBy(() -> move("d/")).hasMessageContaining("use --accept-loss");
 
         assertThat(versions).extracting(Version::content).containsExactly("old");
     }
 
     @Test
-    void oneProbeServesARunAndTheConditionKeepsAnOverwrite() throws IOException {
+    void withAcceptedLossTheConditionStillKeepsAnOverwrite() throws IOException {
+        acceptsLoss = true;
         condition = Condition.HONORED;
         List.of("a", "b", "k").forEach(key -> put(key, "old"));
         beforeDeletion = () -> put("k", "new");
 
         moveAll("a", "b", "k");
 
-        assertThat(written).hasSize(1);
         assertThat(versions).extracting(Version::content).containsExactly("new");
         assertThat(errors.toString()).contains("k was copied, but not deleted");
     }
 
-    @Test
-    void aConditionOnTheTimeKeepsAnOverwriteWithTheSameBytes() {
-        condition = Condition.HONORED;
-        timeCondition = Condition.HONORED;
-        put("k", "old");
-        beforeDeletion = () -> modified = "Mon, 04 Mar 2019 05:06:08 GMT";
-
-        assertThatThrownBy(() -> move("k")).hasMessageContaining("was copied, but not deleted");
-
-        assertThat(versions).extracting(Version::key).containsExactly("k");
-    }
-
     @ParameterizedTest
-    @CsvSource({"HONORED,''", "HONORED,.5", "IGNORED,''", "REJECTED,''"})
-    void noTreatmentOfTheTimePreventsAMove(Condition treatment, String fraction)
-            throws IOException {
-        condition = Condition.HONORED;
-        timeCondition = treatment;
-        timeSuffix = fraction;
+    @EnumSource(Condition.class)
+    void withAcceptedLossEveryStoreAllowsAMove(Condition treatment) throws IOException {
+        acceptsLoss = true;
+        condition = treatment;
         put("k", "old");
 
         move("k");
@@ -171,7 +152,7 @@ class SourceDeletionTest {
 
     @ParameterizedTest
     @EnumSource(Condition.class)
-    void aVersionedSourceNeedsNoProbeAndKeepsALaterWrite(Condition treatment) throws IOException {
+    void aVersionedSourceKeepsALaterWrite(Condition treatment) throws IOException {
         condition = treatment;
         put("k", "old");
         versioning = ENABLED;
@@ -181,7 +162,6 @@ class SourceDeletionTest {
 
         assertThat(tree.resolve("copy")).hasContent("old");
         assertThat(versions).extracting(Version::content).containsExactly("later", "", "old");
-        assertThat(written).isEmpty();
     }
 
     @ParameterizedTest
@@ -231,13 +211,13 @@ class SourceDeletionTest {
     }
 
     private void move(String key) throws IOException {
-        new Moves(new Transfers(endpoint))
+        new Moves(new Transfers(endpoint), acceptsLoss)
                 .move(new Remote("b", key), new Local(tree.resolve("copy")), item(key), progress);
     }
 
     private void moveAll(String... keys) throws IOException {
         List<TransferItem> items = Stream.of(keys).map(SourceDeletionTest::item).toList();
-        new Moves(new Transfers(endpoint))
+        new Moves(new Transfers(endpoint), acceptsLoss)
                 .move(new Remote("b", ""), new Local(tree), items, progress);
     }
 
@@ -287,9 +267,6 @@ class SourceDeletionTest {
                 exchange.sendResponseHeaders(204, -1);
             } else if (!query.isEmpty()) {
                 exchange.sendResponseHeaders(501, -1);
-            } else if (request.startsWith("PUT")) {
-                written.add(key);
-                acknowledge(exchange, put(key, "probe"));
             } else if (request.startsWith("DELETE")) {
                 delete(exchange, key);
             } else {
@@ -297,7 +274,7 @@ class SourceDeletionTest {
                     atRead.run();
                 }
                 exchange.getResponseHeaders().set("ETag", newest(key).content());
-                exchange.getResponseHeaders().set("Last-Modified", modified);
+                exchange.getResponseHeaders().set("Last-Modified", "Mon, 04 Mar 2019 05:06:07 GMT");
                 send(exchange, newest(key).content());
             }
         }
@@ -305,9 +282,7 @@ class SourceDeletionTest {
 
     private void delete(HttpExchange exchange, String key) throws IOException {
         String etag = exchange.getRequestHeaders().getFirst("If-Match");
-        String time = exchange.getRequestHeaders().getFirst("x-amz-if-match-last-modified-time");
-        if ((etag != null && condition == Condition.REJECTED)
-                || (time != null && timeCondition == Condition.REJECTED)) {
+        if (etag != null && condition == Condition.REJECTED) {
             exchange.sendResponseHeaders(501, -1);
             return;
         }
@@ -317,12 +292,6 @@ class SourceDeletionTest {
         if (etag != null
                 && condition == Condition.HONORED
                 && !etag.equals('"' + newest(key).content() + '"')) {
-            exchange.sendResponseHeaders(412, -1);
-            return;
-        }
-        if (time != null
-                && timeCondition == Condition.HONORED
-                && !time.equals(modified + timeSuffix)) {
             exchange.sendResponseHeaders(412, -1);
             return;
         }

@@ -144,7 +144,7 @@ class TransfersTest {
         Files.writeString(file, "old");
         textAtCommit.set("new");
 
-        new Moves(transfers).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
+        new Moves(transfers, false).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
 
         assertThat(objects).containsExactly(Map.entry("key", "new"));
         assertThat(tree).isEmptyDirectory();
@@ -164,7 +164,7 @@ class TransfersTest {
                 }
             });
 
-            new Moves(transfers).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
+            new Moves(transfers, false).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
         }
 
         List<TransferItem> left = items(new Local(tree));
@@ -181,7 +181,7 @@ class TransfersTest {
         isEncrypted.set(true);
         atRead.set(() -> Files.writeString(file, "new"));
 
-        new Moves(transfers).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
+        new Moves(transfers, false).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
 
         assertThat(objects).containsExactly(Map.entry("key", "old"));
         assertThat(items(new Local(tree))).hasSize(1);
@@ -193,7 +193,7 @@ class TransfersTest {
         Path target = Files.writeString(cache.resolve("target"), "1");
         Files.createSymbolicLink(tree.resolve("n".repeat(255)), tree.relativize(target));
 
-        new Moves(transfers).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
+        new Moves(transfers, false).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
 
         assertThat(tree).isEmptyDirectory();
         assertThat(target).hasContent("1");
@@ -206,7 +206,7 @@ class TransfersTest {
             Files.createLink(tree.resolve("link" + i), file);
         }
 
-        new Moves(transfers).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
+        new Moves(transfers, false).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
 
         assertThat(errors.toString()).isEmpty();
         assertThat(objects).hasSize(21);
@@ -229,7 +229,7 @@ class TransfersTest {
 
         assertThatThrownBy(() -> transfers.copy(outer, inner, items, progress))
                 .hasMessageContaining("overlap at s3://bucket/a/b/x");
-        assertThatThrownBy(() -> new Moves(transfers).move(outer, inner, items, progress))
+        assertThatThrownBy(() -> new Moves(transfers, false).move(outer, inner, items, progress))
                 .hasMessageContaining("overlap");
         assertThatThrownBy(() -> plan(outer, inner)).hasMessageContaining("overlap");
         assertThatThrownBy(() -> plan(inner, outer)).hasMessageContaining("overlap");
@@ -243,7 +243,7 @@ class TransfersTest {
         List<TransferItem> items = items(BUCKET);
 
         assertThatThrownBy(
-                        () -> new Moves(transfers).move(BUCKET, new Local(tree), items, progress))
+                        () -> new Moves(transfers, false).move(BUCKET, new Local(tree), items, progress))
                 .hasMessageContaining("nothing was moved");
     }
 

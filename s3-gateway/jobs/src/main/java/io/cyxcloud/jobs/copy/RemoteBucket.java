@@ -52,7 +52,7 @@ public record RemoteBucket(RawS3Client client, String name, boolean versioned, b
     /**
      * Confines the client of a CyxCloud cluster to the buckets of root's account, if its key
      * belongs to that account. Such a key could otherwise write to a bucket that a tenant has
-     * created under the expected name.
+     * created under the expected name. A key that may not list buckets counts as one of root's account.
      */
     public void confineToRootsAccount() throws IOException {
         XmlElement owner;
@@ -63,9 +63,9 @@ public record RemoteBucket(RawS3Client client, String name, boolean versioned, b
             if (e.status() != 403) {
                 throw e;
             }
-            return; // Root can always list.
+            owner = null;
         }
-        if (owner != null && RootCredentials.OWNER_ID.equals(owner.childText("ID"))) {
+        if (owner == null || RootCredentials.OWNER_ID.equals(owner.childText("ID"))) {
             var _ = client.sending(S3Call.EXPECTED_OWNER, RootCredentials.OWNER_ID);
         }
     }
