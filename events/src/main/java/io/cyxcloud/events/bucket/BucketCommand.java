@@ -72,13 +72,7 @@ public sealed interface BucketCommand {
      */
     record FinishBucketDeletion(
             CommandId commandId, String name, DeletionId deletion, long atMs, long historyFromMs)
-            implements BucketCommand {
-        /** Creates a command that forgets no bucket. */
-        public FinishBucketDeletion(
-                CommandId commandId, String name, DeletionId deletion, long atMs) {
-            this(commandId, name, deletion, atMs, 0);
-        }
-    }
+            implements BucketCommand {}
 
     /**
      * Brings back a deleted bucket with its id and its settings, but without objects.

@@ -10,8 +10,4 @@ import io.cyxcloud.events.value.VersionName;
  * @param undeleted whether it is instead a deleted version of the same bucket, which is brought
  *     back
  */
-public record ReplicaOrigin(long sequence, VersionName name, boolean undeleted) {
-    public ReplicaOrigin(long sequence, VersionName name) {
-        this(sequence, name, false);
-    }
-}
+public record ReplicaOrigin(long sequence, VersionName name, boolean undeleted) {}

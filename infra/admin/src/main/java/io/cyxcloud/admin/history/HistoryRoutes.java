@@ -278,7 +278,8 @@ public final class HistoryRoutes {
                         request.key(),
                         caller.requestOrigin(request.bucket()),
                         metadata.history().endsMs(),
-                        request.printSteps());
+                        request.printSteps(),
+                        null);
         String subject =
                 "%s/%s to %s"
                         .formatted(

@@ -88,7 +88,8 @@ final class BucketRulesBroadcast {
      */
     private @Nullable Bytes setting(String name, BucketSetting setting, Deadline deadline) {
         SettingRow row =
-                client.query(new FindSetting(name, setting), SettingResponse.class, deadline).row();
+                client.query(new FindSetting(name, setting, null), SettingResponse.class, deadline)
+                        .row();
         return row == null ? null : row.document();
     }
 

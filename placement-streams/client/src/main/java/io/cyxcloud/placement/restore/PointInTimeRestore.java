@@ -89,10 +89,7 @@ public final class PointInTimeRestore implements Restore {
     private final long leaseEndMs;
     private final RequestOrigin origin;
     private final Supplier<UUID> ids;
-    private final Supplier<Quotas> batchQuotas;
-
-    /** A dry run stores nothing, so reloading the usage would forget its earlier batches. */
-    private @Nullable Quotas plannedQuotas; // guarded by this
+    private final BatchQuotas batchQuotas;
 
     /**
      * Prepares a restore.
@@ -120,7 +117,7 @@ public final class PointInTimeRestore implements Restore {
                 startMs,
                 origin,
                 ids,
-                batchQuotas);
+                new BatchQuotas(batchQuotas));
     }
 
     /** Takes metadata that is pinned to the bucket, and does not check the point. */
@@ -132,7 +129,7 @@ public final class PointInTimeRestore implements Restore {
             List<Long> startMs,
             RequestOrigin origin,
             Supplier<UUID> ids,
-            Supplier<Quotas> batchQuotas) {
+            BatchQuotas batchQuotas) {
         this.metadata = metadata;
         this.bucket = bucket;
         this.point = point;
@@ -178,20 +175,13 @@ public final class PointInTimeRestore implements Restore {
     public List<RestoreStep> undo(List<KeyChange> changes, Guard guard, boolean dryRun) {
         boolean hasSnapshots =
                 new Clones(metadata).of(bucket).stream().anyMatch(one -> one.id().isSnapshot());
-        Quotas quotas = dryRun ? plannedQuotas() : batchQuotas.get();
+        Quotas quotas = batchQuotas.next(dryRun);
         Function<KeyChange, Optional<RestoreStep>> undo =
                 change -> Optional.ofNullable(undoKey(change, guard, quotas, hasSnapshots, dryRun));
         return changes.stream()
                 .gather(Gatherers.mapConcurrent(KEYS_IN_FLIGHT_MAX, undo))
                 .flatMap(Optional::stream)
                 .toList();
-    }
-
-    private synchronized Quotas plannedQuotas() {
-        if (plannedQuotas == null) {
-            plannedQuotas = batchQuotas.get();
-        }
-        return plannedQuotas;
     }
 
     @Nullable RestoreStep undoKey(

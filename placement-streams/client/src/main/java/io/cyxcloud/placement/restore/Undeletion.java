@@ -72,10 +72,7 @@ public final class Undeletion implements Restore {
     private final long horizonMs;
     private final RequestOrigin origin;
     private final Supplier<UUID> ids;
-    private final Supplier<Quotas> batchQuotas;
-
-    /** A dry run stores nothing, so reloading the usage would forget its earlier batches. */
-    private @Nullable Quotas plannedQuotas; // guarded by this
+    private final BatchQuotas batchQuotas;
 
     /** Takes the arguments of a {@link PointInTimeRestore}, with a scope instead of a point. */
     public Undeletion(
@@ -97,7 +94,7 @@ public final class Undeletion implements Restore {
         this.horizonMs = metadata.history().horizonMs();
         this.origin = origin;
         this.ids = ids;
-        this.batchQuotas = batchQuotas;
+        this.batchQuotas = new BatchQuotas(batchQuotas);
     }
 
     /** Returns when the last run of some deletions began, in Unix ms, or 0 if there are none. */
@@ -126,19 +123,12 @@ public final class Undeletion implements Restore {
         if (isBucketDeleted && dryRun) {
             return changes.stream().map(one -> RestoreStep.of(one, Outcome.PLANNED, "")).toList();
         }
-        Quotas quotas = dryRun ? plannedQuotas() : batchQuotas.get();
+        Quotas quotas = batchQuotas.next(dryRun);
         Function<KeyChange, List<RestoreStep>> undo = one -> undoKey(one, guard, quotas, dryRun);
         return changes.stream()
                 .gather(Gatherers.mapConcurrent(PointInTimeRestore.KEYS_IN_FLIGHT_MAX, undo))
                 .flatMap(List::stream)
                 .toList();
-    }
-
-    private synchronized Quotas plannedQuotas() {
-        if (plannedQuotas == null) {
-            plannedQuotas = batchQuotas.get();
-        }
-        return plannedQuotas;
     }
 
     private List<RestoreStep> undoKey(

@@ -195,7 +195,7 @@ final class ReplicationQueueTest {
         for (int sequence : order) {
             var condition =
                     new WriteCondition.Imported(
-                            null, "", null, new ReplicaOrigin(sequence, name(sequence)));
+                            null, "", null, new ReplicaOrigin(sequence, name(sequence), false));
             at.metadata.execute(
                     sequence % 3 == 0
                             ? new DeleteObject(
@@ -266,7 +266,7 @@ final class ReplicationQueueTest {
                                 ObjectContent.withoutParts("e", Map.of(), at.inline()),
                                 ObjectAttributes.DEFAULT.withStorageClass("COMPACT")),
                         new WriteCondition.Imported(
-                                null, "", null, new ReplicaOrigin(sequence, name(sequence)))));
+                                null, "", null, new ReplicaOrigin(sequence, name(sequence), false))));
     }
 
     private static VersionName name(int sequence) {

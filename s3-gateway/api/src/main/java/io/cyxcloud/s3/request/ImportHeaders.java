@@ -77,7 +77,8 @@ public final class ImportHeaders {
                         etag,
                         new ReplicaOrigin(
                                 Long.parseLong(parts[0]),
-                                VersionName.parse(parts.length == 1 ? "" : parts[1])));
+                                VersionName.parse(parts.length == 1 ? "" : parts[1]),
+                                false));
             }
             return new WriteCondition.Imported(
                     after.equals("none") ? null : VersionName.parse(parts[0]),

@@ -34,17 +34,6 @@ public record RestorePlan(
         List<Long> startMs,
         boolean printsSteps,
         Undeletion.@Nullable Scope deletions) {
-    /** Creates the plan of a restore to a point. */
-    public RestorePlan(
-            Point to,
-            String prefix,
-            @Nullable String key,
-            RequestOrigin origin,
-            List<Long> startMs,
-            boolean printsSteps) {
-        this(to, prefix, key, origin, startMs, printsSteps, null);
-    }
-
     /** Returns whether an unfinished restore reads a snapshot. */
     public static boolean needs(Metadata metadata, String bucket, BucketId snapshot) {
         return new JobStore(metadata)

@@ -126,7 +126,8 @@ class RestoreQuotaTest {
                                 key,
                                 RequestOrigin.UNKNOWN,
                                 metadata.history().endsMs(),
-                                false)
+                                false,
+                                null)
                         .open(
                                 metadata,
                                 metadata.bucket("b").orElseThrow(),

@@ -129,11 +129,7 @@ public sealed interface MetadataQuery {
      * @param deleted the id of a deleted bucket; null for the bucket that has the name
      */
     record FindSetting(String name, BucketSetting setting, @Nullable BucketId deleted)
-            implements BucketTableQuery {
-        public FindSetting(String name, BucketSetting setting) {
-            this(name, setting, null);
-        }
-    }
+            implements BucketTableQuery {}
 
     /**
      * Requests a page of the deleted buckets whose names have a prefix, sorted by name.

@@ -85,7 +85,7 @@ class BucketDeciderTest {
 
     private static FinishBucketDeletion finish(long deletion) {
         return new FinishBucketDeletion(
-                Given.command(30 + deletion), "b", Given.deletion(deletion), 300);
+                Given.command(30 + deletion), "b", Given.deletion(deletion), 300, 0);
     }
 
     private static CancelBucketDeletion cancel(long deletion) {
