@@ -35,6 +35,7 @@ import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
 import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.ReplicaOrigin;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
@@ -121,7 +122,10 @@ public final class NotificationDeriver {
             long sequencer,
             long timeMs) {
         ObjectVersion written = change.written();
-        VersionName version = state.rules().isVersioned() ? change.version() : null;
+        // A replica or an undeleted version has the id of its original.
+        ReplicaOrigin original = ReplicationDecider.originOf(command);
+        VersionName name = original == null ? change.version() : original.name();
+        VersionName version = state.rules().isVersioned() ? name : null;
         return new ObjectNotification(
                 rule.target(),
                 rule.id(),

@@ -26,7 +26,9 @@ import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.ReplicaOrigin;
 import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.object.WriteCondition.Imported;
 import io.cyxcloud.events.object.WriteMethod;
 import io.cyxcloud.events.value.LockMode;
 import io.cyxcloud.events.value.RequestOrigin;
@@ -114,6 +116,18 @@ class NotificationDeriverTest {
                 null,
                 null,
                 RequestOrigin.UNKNOWN);
+    }
+
+    @Test
+    void namesAnUndeletedVersionByItsFormerId() {
+        given(BucketVersioning.ENABLED, ALL_WRITES);
+        var name = new ExactVersion(7, version(1, 10).id());
+        var position = new Imported(null, "", null, new ReplicaOrigin(7, name, true));
+        var commit =
+                CommitObject.withoutAnnotations(command(2), BUCKET, "k", version(2, 10), position);
+        assertThat(when(commit))
+                .extracting(ObjectNotification::version)
+                .containsExactly(name.text());
     }
 
     @Test
