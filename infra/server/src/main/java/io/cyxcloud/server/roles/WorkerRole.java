@@ -168,11 +168,17 @@ final class WorkerRole {
         }
     }
 
-    /** The collector keeps no state, and any number may run, so it needs no job. */
+    /**
+     * Removes what deleted snapshots, forks and buckets have left. It keeps no state, and any
+     * number may run, so it needs no job.
+     */
     private static Duration sweep(Clones clones, JobMeters meters) {
         CloneCollector.Pass pass =
                 new CloneCollector(clones, clones::hasBucket).run(System.currentTimeMillis());
         meters.swept(pass);
+        if (!pass.hasMore()) {
+            clones.metadata().forgetDeletedBuckets();
+        }
         return pass.hasMore() ? SWEEP_PAUSE : SWEEP_PERIOD;
     }
 }

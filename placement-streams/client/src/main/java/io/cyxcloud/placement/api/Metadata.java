@@ -144,6 +144,9 @@ public interface Metadata extends AutoCloseable {
      */
     Stream<DeletedBucket> deletedBuckets(String prefix);
 
+    /** Removes some of the deleted buckets that have left the history, with their settings. */
+    void forgetDeletedBuckets();
+
     /** Returns the {@link #deletedBuckets} that had this name. */
     default List<DeletedBucket> deletedBucketsNamed(String name) {
         return deletedBuckets(name).takeWhile(one -> one.row().name().equals(name)).toList();

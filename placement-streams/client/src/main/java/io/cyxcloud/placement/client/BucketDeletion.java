@@ -18,6 +18,7 @@ import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectWritten;
 import io.cyxcloud.placement.api.query.ObjectReply.PartitionFenced;
 import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.DeletedBucket;
 import io.cyxcloud.placement.client.routing.CommandExecutor;
 import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
@@ -62,6 +63,24 @@ final class BucketDeletion {
             case BucketDone(var row) ->
                     decide(name, row.bucket(), deletion, historyFromMs, deadline);
         };
+    }
+
+    /**
+     * Repeats the last command of a deletion if that has left the history. It is rejected, because
+     * the deletion can never be current again, but it forgets the oldest deleted buckets.
+     */
+    void forget(DeletedBucket bucket, long historyFromMs, Deadline deadline) {
+        if (bucket.deletedMs() < historyFromMs) {
+            var _ =
+                    commands.execute(
+                            new FinishBucketDeletion(
+                                    newId(),
+                                    bucket.row().name(),
+                                    bucket.deletion(),
+                                    clock.millis(),
+                                    historyFromMs),
+                            deadline);
+        }
     }
 
     private BucketReply decide(

@@ -112,6 +112,7 @@ import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import io.cyxcloud.placement.client.routing.StaleReads;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -273,6 +274,19 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public Stream<DeletedBucket> deletedBuckets(String prefix) {
+        long fromMs = history().fromMs();
+        return storedDeletedBuckets(prefix).filter(one -> one.deletedMs() >= fromMs);
+    }
+
+    @Override
+    public void forgetDeletedBuckets() {
+        storedDeletedBuckets("")
+                .min(Comparator.comparingLong(DeletedBucket::deletedMs))
+                .ifPresent(oldest ->
+                        deletion.forget(oldest, history().fromMs(), Deadline.in(deadline)));
+    }
+
+    private Stream<DeletedBucket> storedDeletedBuckets(String prefix) {
         Function<Bytes, DeletedBucketsResponse> read =
                 after ->
                         client.query(
@@ -280,13 +294,11 @@ public final class RoutedMetadata implements Metadata {
                                 DeletedBucketsResponse.class,
                                 Deadline.in(deadline));
         var end = new DeletedBucketsResponse(List.of(), Bytes.EMPTY);
-        long fromMs = history().fromMs();
         return Stream.iterate(
                         read.apply(Bytes.EMPTY),
                         page -> !page.rows().isEmpty(),
                         page -> page.next().size() == 0 ? end : read.apply(page.next()))
-                .flatMap(page -> page.rows().stream())
-                .filter(one -> one.deletedMs() >= fromMs);
+                .flatMap(page -> page.rows().stream());
     }
 
     @Override

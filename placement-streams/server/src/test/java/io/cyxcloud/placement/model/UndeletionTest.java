@@ -308,6 +308,32 @@ class UndeletionTest {
     }
 
     @Test
+    void settingsAreForgottenAfterTheWindowWithoutAnotherDeletion() {
+        var policy = Bytes.copyOf(new byte[] {1});
+        var _ =
+                metadata.execute(
+                        new BucketCommand.ConfigureBucket(
+                                at.command(), "b", BucketSetting.POLICY, policy, 7, BUCKET));
+        var deletion = new DeletionId(new UUID(9, 9));
+        var _ =
+                metadata.execute(
+                        new BucketCommand.BeginBucketDeletion(at.command(), "b", deletion, 1));
+        var _ =
+                metadata.execute(
+                        new BucketCommand.FinishBucketDeletion(
+                                at.command(), "b", deletion, at.nowMs, 0));
+        Metadata last = metadata.withSettingsOf(metadata.deletedBucketsNamed("b").getFirst());
+        create(new BucketId(new UUID(7, 7)));
+        metadata.forgetDeletedBuckets();
+        assertThat(last.setting("b", BucketSetting.POLICY)).isPresent();
+
+        at.advance(PackFixture.HORIZON_MS / PackFixture.MINUTE_MS + 1);
+        metadata.forgetDeletedBuckets();
+        assertThat(last.setting("b", BucketSetting.POLICY)).isEmpty();
+        assertThat(metadata.bucket("b")).isPresent();
+    }
+
+    @Test
     void forkThatIsUndeletedBeforeItsSweepKeepsItsSize() {
         put("key");
         var clones = new Clones(metadata);
