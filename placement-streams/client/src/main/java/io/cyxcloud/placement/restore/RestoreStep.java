@@ -6,7 +6,7 @@ import io.cyxcloud.placement.restore.core.KeyChange;
  * What a restore did with one key.
  *
  * @param action restore, replace or delete
- * @param detail the id of an undeleted version, and the reason if it or the key was skipped
+ * @param detail the id of an undeleted version, and what it has lost or why it was skipped
  */
 public record RestoreStep(String key, String action, Outcome outcome, String detail) {
     /** The result of undoing a change. */

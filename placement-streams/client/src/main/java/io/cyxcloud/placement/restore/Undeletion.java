@@ -1,6 +1,8 @@
 package io.cyxcloud.placement.restore;
 
 import io.cyxcloud.events.object.Annotation;
+import io.cyxcloud.events.object.AttributePath;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
@@ -151,7 +153,14 @@ public final class Undeletion implements Restore {
                                 origin,
                                 ids,
                                 batchQuotas);
-                return Stream.ofNullable(restore.undoKey(change, guard, quotas, false, dryRun))
+                String[] lost = {""};
+                Guard noting =
+                        (key, past, annotations, current) -> {
+                            lost[0] = lostAttributes(past.row());
+                            return guard.allows(key, past, annotations, current);
+                        };
+                return Stream.ofNullable(restore.undoKey(change, noting, quotas, false, dryRun))
+                        .map(step -> step.changes() ? step.withDetail(lost[0]) : step)
                         .toList();
             }
         } catch (OutOfHistoryException _) {
@@ -173,20 +182,33 @@ public final class Undeletion implements Restore {
                 break;
             }
             RestoreStep step = undoVersion(change, next, version, guard, quotas, dryRun);
+            String lost = lostAttributes(next.row());
             next = below(change.key(), version.sequence());
             if (step != null) {
                 boolean stops = !step.changes() && next != null;
-                steps.add(
-                        step.withDetail(
-                                "version %s%s%s"
-                                        .formatted(
-                                                version.name().text(),
-                                                stops ? " and older ones" : "",
-                                                step.changes() ? "" : ": " + step.detail())));
+                String subject =
+                        "version " + version.name().text() + (stops ? " and older ones" : "");
+                String note = step.changes() ? lost : step.detail();
+                steps.add(step.withDetail(note.isEmpty() ? subject : subject + ": " + note));
                 next = stops ? null : next;
             }
         }
         return steps;
+    }
+
+    /** Names what an object had and a restore resets; empty if there is nothing. */
+    private static String lostAttributes(@Nullable ObjectRow past) {
+        ObjectAttributes had =
+                past == null ? ObjectAttributes.DEFAULT : past.version().attributes();
+        ObjectAttributes kept = AttributePath.RESTORE.carry(had, ObjectAttributes.DEFAULT);
+        List<String> lost = new ArrayList<>();
+        if (!Objects.equals(had.acl(), kept.acl())) {
+            lost.add("grants");
+        }
+        if (had.hasLock() && !kept.hasLock()) {
+            lost.add("locks");
+        }
+        return lost.isEmpty() ? "" : "without its " + String.join(" and ", lost);
     }
 
     /** Returns null if the version exists again. */

@@ -7,10 +7,13 @@ import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketCommand.SetBucketVersioning;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.bucket.BucketVersioning;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.Annotation;
+import io.cyxcloud.events.object.Grant;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.Permission;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
@@ -179,6 +182,30 @@ class UndeletionTest {
         assertThat(metadata.annotations(BUCKET, "key", back, null).orElseThrow()).hasSize(1);
         assertThat(ReplicationState.orNone(back.replication()).status())
                 .isEqualTo(ReplicationStatus.EXCLUDED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reportsLostGrants(boolean byId) {
+        setVersioning(BucketVersioning.ENABLED);
+        for (String grantee : List.of("o", "other")) {
+            var acl = new Acl("o", List.of(new Grant(grantee, Permission.FULL_CONTROL)));
+            execute(
+                    ObjectCommand.CommitObject.withoutAnnotations(
+                            at.command(),
+                            BUCKET,
+                            grantee,
+                            Given.version(grantee.length(), 10)
+                                    .withAttributes(old -> old.withAcl(acl)),
+                            new Always()));
+            delete(grantee, byId ? at.current(grantee).name() : null);
+        }
+        assertThat(undelete(0, byId, false))
+                .hasSize(2)
+                .allMatch(RestoreStep::changes)
+                .filteredOn(step -> step.detail().endsWith("without its grants"))
+                .extracting(RestoreStep::key)
+                .containsExactly("other");
     }
 
     @Test
