@@ -120,9 +120,11 @@ record CloneCommands(Rows rows, ObjectTables tables) {
         }
     }
 
+    /** A fork that was deleted or undeleted may have lost its base, but not its family. */
     private boolean hasRelatives(BucketId bucket) {
         return tables.clones().of(bucket).lastSequence() > 0
-                || tables.clones().base(bucket) != null;
+                || tables.clones().base(bucket) != null
+                || !tables.deletedRelatives(bucket).isEmpty();
     }
 
     private CopyOnWrite sharing(CommandEffects effects) {

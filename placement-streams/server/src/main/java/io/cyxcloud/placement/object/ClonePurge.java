@@ -199,7 +199,7 @@ final class ClonePurge {
     }
 
     private Set<BucketId> deletedRelatives() {
-        return tables.deletedWithHistory(purge.bucket());
+        return tables.deletedRelatives(purge.bucket());
     }
 
     private PurgeObject in(BucketId bucket) {

@@ -270,10 +270,10 @@ public final class ObjectTables {
     }
 
     /**
-     * Returns the deleted buckets of a family that still have history in this partition, and their
-     * hidden buckets that do. It takes one seek for each bucket with history.
+     * Returns the other deleted buckets of a family that still have history in this partition, and
+     * the hidden buckets of deleted ones that do. It takes one seek for each bucket with history.
      */
-    Set<BucketId> deletedWithHistory(BucketId member) {
+    Set<BucketId> deletedRelatives(BucketId member) {
         Set<BucketId> found = new LinkedHashSet<>();
         for (char table : new char[] {'j', 'k', 'm'}) {
             Bytes family = ObjectKeys.ofFamily(table, member);
@@ -291,6 +291,7 @@ public final class ObjectTables {
                                 : StoreKeys.after(ObjectKeys.ofBucket(table, next.getFirst()));
             }
         }
+        found.remove(member);
         found.removeIf(bucket -> fence(bucket.visible()) == null || !isEmpty(bucket.visible()));
         return found;
     }

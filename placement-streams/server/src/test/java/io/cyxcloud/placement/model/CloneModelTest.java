@@ -18,6 +18,7 @@ import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
+import io.cyxcloud.events.object.ObjectCommand.UnfenceBucket;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
@@ -44,6 +45,8 @@ import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.placement.clone.Clones;
+import io.cyxcloud.placement.restore.RestoreStep;
+import io.cyxcloud.placement.restore.Undeletion;
 import io.cyxcloud.testkit.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -110,7 +113,7 @@ final class CloneModelTest {
         }
         assertThat(at.objects)
                 .as("seed %d", seed)
-                .allMatch(task -> task.rows("ABDUabeijklmovw").isEmpty());
+                .allMatch(task -> task.rows("ABDTUabegijklmovw").isEmpty());
         assertThat(at.metadata.size(List.of(at.bucket)))
                 .as("seed %d", seed)
                 .isEqualTo(StoredSize.NONE);
@@ -119,7 +122,7 @@ final class CloneModelTest {
     private void step(BucketId bucket, String key) {
         SortedMap<String, Content> objects = objects(bucket);
         Content old = objects.get(key);
-        switch (random.nextInt(20)) {
+        switch (random.nextInt(23)) {
             case 0, 1, 2, 3, 4 -> put(bucket, key, body());
             case 5, 6 -> {
                 run(
@@ -167,8 +170,41 @@ final class CloneModelTest {
                     }
                 }
             }
+            case 17, 18 -> deleteAndUndelete(bucket, key);
+            case 19 -> {
+                if (snapshotsOf(bucket).isEmpty()) {
+                    deleteAndUndelete(bucket);
+                }
+            }
             default -> maintain(bucket);
         }
+    }
+
+    private void deleteAndUndelete(BucketId bucket, String key) {
+        if (objects(bucket).containsKey(key)) {
+            run(new DeleteObject(at.command(), bucket, key, new Always(), at.nowMs, null, false));
+            undelete(bucket, key, new Undeletion.Scope(0, false));
+        }
+    }
+
+    /** The collector may drop the fork while its bucket is deleted. */
+    private void deleteAndUndelete(BucketId bucket) {
+        SortedMap<String, Content> objects = objects(bucket);
+        var scope = new Undeletion.Scope(at.nowMs + 1, true);
+        remove(bucket);
+        if (random.nextBoolean()) {
+            at.advance(20);
+            collect();
+        }
+        at.broadcast(() -> new UnfenceBucket(at.command(), bucket, new DeletionId(bucket.value())));
+        model.put(bucket, objects);
+        KEYS.forEach(key -> undelete(bucket, key, scope));
+    }
+
+    private void undelete(BucketId bucket, String key, Undeletion.Scope scope) {
+        assertThat(at.undelete(bucket, key, scope, () -> {}))
+                .as("seed %d", seed)
+                .allMatch(RestoreStep::changes);
     }
 
     private void maintain(BucketId bucket) {
@@ -278,7 +314,8 @@ final class CloneModelTest {
                                                             at.nowMs,
                                                             0,
                                                             row.version().sizeBytes(),
-                                                            false)))));
+                                                            false))))
+                            .withLease(0));
         }
     }
 

@@ -60,7 +60,9 @@ import io.cyxcloud.placement.query.EndOffsetSource;
 import io.cyxcloud.placement.query.QueryService;
 import io.cyxcloud.placement.restore.Point;
 import io.cyxcloud.placement.restore.PointInTimeRestore;
+import io.cyxcloud.placement.restore.RestoreStep;
 import io.cyxcloud.placement.restore.TestRestore;
+import io.cyxcloud.placement.restore.Undeletion;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.topology.ServedPartitions;
@@ -256,6 +258,21 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                     race.run();
                     return UUID.randomUUID();
                 });
+    }
+
+    /** Undeletes a key. The race runs before each command. */
+    List<RestoreStep> undelete(BucketId in, String key, Undeletion.Scope scope, Runnable race) {
+        var row = new BucketRow("b", in, "o", "", 0, new BucketActive(), command());
+        Supplier<UUID> ids =
+                () -> {
+                    race.run();
+                    return command().value();
+                };
+        return TestRestore.run(
+                TestRestore.undelete(metadata, row, scope, ids),
+                key,
+                TestRestore.ALL,
+                false);
     }
 
     /**

@@ -25,6 +25,7 @@ import io.cyxcloud.placement.api.query.RemnantKind;
 import io.cyxcloud.placement.api.query.StoredVersion;
 import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.restore.Undeletion;
 import io.cyxcloud.testkit.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,9 +41,9 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs random writes, purges, restores and trims against a packer whose commands are delayed, lost
- * or repeated. No readable version may lose its pack, every copy of a purged one must go, and
- * nothing may be left in the end.
+ * Runs random writes, purges, restores, undeletes and trims against a packer whose commands are
+ * delayed, lost or repeated. No readable version may lose its pack, every copy of a purged one must
+ * go, and nothing may be left in the end.
  */
 final class PackModelTest {
     private static final int KEY_COUNT = 6;
@@ -109,11 +110,11 @@ final class PackModelTest {
         at.advance(400);
         assertThat(at.deleted).as("seed %d", seed).containsAll(packs);
         assertThat(at.chunks.rows("MP")).as("seed %d", seed).isEmpty();
-        assertThat(at.objects).as("seed %d", seed).allMatch(task -> task.rows("ijkl").isEmpty());
+        assertThat(at.objects).as("seed %d", seed).allMatch(task -> task.rows("Tgijkl").isEmpty());
     }
 
     private void step(String key) {
-        switch (random.nextInt(14)) {
+        switch (random.nextInt(17)) {
             case 0, 1 -> at.put(key, at.inline(), 0);
             case 2, 3, 4 -> {
                 for (Packed entry : at.pack(1 + random.nextInt(4))) {
@@ -145,15 +146,32 @@ final class PackModelTest {
                     }
                 }
             }
-            default -> {
-                if (!delayed.isEmpty()) {
-                    delayed.remove(random.nextInt(delayed.size())).run();
-                }
+            case 12 -> versions(key).stream().filter(_ -> random.nextBoolean()).forEach(this::delete);
+            case 13, 14 -> {
+                var scope = new Undeletion.Scope(0, random.nextInt(4) > 0);
+                at.undelete(at.bucket, key, scope, this::interfere);
             }
+            default -> runDelayed();
         }
         at.metadata
                 .object(at.bucket, key)
                 .ifPresent(row -> samples.add(new Sample(key, at.nowMs, PackFixture.dataKey(row))));
+    }
+
+    private void runDelayed() {
+        if (!delayed.isEmpty()) {
+            delayed.remove(random.nextInt(delayed.size())).run();
+        }
+    }
+
+    /** Runs between the lookup of a deleted version and its commit. */
+    private void interfere() {
+        switch (random.nextInt(6)) {
+            case 0 -> runDelayed();
+            case 1 -> move(at.metadata.packMembers(at.candidates(CompactionReason.SMALL)));
+            case 2 -> at.advance(1 + random.nextInt(50));
+            default -> {}
+        }
     }
 
     private void unreliably(Runnable action) {
@@ -185,17 +203,19 @@ final class PackModelTest {
     }
 
     private void deleteAllVersions(String key) {
-        for (ListedVersion version : versions(key)) {
-            at.metadata.execute(
-                    new DeleteObject(
-                            at.command(),
-                            at.bucket,
-                            key,
-                            new Always(),
-                            at.nowMs,
-                            version.name(),
-                            false));
-        }
+        versions(key).forEach(this::delete);
+    }
+
+    private void delete(ListedVersion version) {
+        at.metadata.execute(
+                new DeleteObject(
+                        at.command(),
+                        at.bucket,
+                        version.key(),
+                        new Always(),
+                        at.nowMs,
+                        version.name(),
+                        false));
     }
 
     private List<ListedVersion> versions(String prefix) {

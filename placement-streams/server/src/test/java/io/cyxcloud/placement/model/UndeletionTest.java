@@ -43,8 +43,8 @@ import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.restore.RestoreStep;
+import io.cyxcloud.placement.restore.TestRestore;
 import io.cyxcloud.placement.restore.Undeletion;
-import io.cyxcloud.placement.restore.core.ListingDiff;
 import io.cyxcloud.testkit.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,7 +52,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -272,6 +271,51 @@ class UndeletionTest {
     }
 
     @Test
+    void purgeOfOneVersionInADeletedSourceIsReportedForTheOthers() {
+        setVersioning(BucketVersioning.ENABLED);
+        var clones = new Clones(metadata);
+        clones.drop(BUCKET, clones.snapshot(BUCKET, "gone"));
+        put("key");
+        put("key");
+        VersionName oldest = versions().getLast().name();
+        versions().forEach(one -> delete(one.key(), one.name()));
+        DeletedBucket deleted = deleteBucket();
+        execute(
+                new ObjectCommand.PurgeObject(
+                        at.command(), BUCKET, "key", oldest, "test", false, RequestOrigin.UNKNOWN));
+        assertThat(undeleteBucket(deleted, 0)).isInstanceOf(BucketDone.class);
+        assertThat(undelete(0, true, false)).singleElement().matches(step -> !step.changes());
+    }
+
+    @Test
+    void purgeInAnUndeletedForkReachesADeletedFork() {
+        at.put("key", at.inline(), 0);
+        var clones = new Clones(metadata);
+        List<BucketId> forks = new ArrayList<>();
+        for (String name : List.of("back", "gone")) {
+            BucketId fork = clones.fork(BUCKET, null, name);
+            var _ = metadata.execute(new CreateBucket(at.command(), name, fork, "o", "", 1));
+            execute(new DeleteObject(at.command(), fork, "key", new Always(), 1, null, false));
+            assertThat(metadata.deleteBucket(name)).isInstanceOf(BucketDone.class);
+            clones.drop(BUCKET, fork);
+            forks.add(fork);
+        }
+        var _ = new CloneCollector(clones, clones::hasBucket).run(at.nowMs);
+        DeletedBucket back = metadata.deletedBucketsNamed("back").getFirst();
+        assertThat(undeleteBucket(back, 0)).isInstanceOf(BucketDone.class);
+        execute(
+                new ObjectCommand.PurgeObject(
+                        at.command(),
+                        forks.getFirst(),
+                        "key",
+                        null,
+                        "test",
+                        false,
+                        RequestOrigin.UNKNOWN));
+        assertThat(forks).allMatch(fork -> metadata.purgedMs(fork, "key") > 0);
+    }
+
+    @Test
     void bucketComesBackWithItsSettingsButWithoutReplication() {
         setVersioning(BucketVersioning.ENABLED);
         Bytes document = Bytes.copyOf(new byte[] {1});
@@ -401,22 +445,8 @@ class UndeletionTest {
     }
 
     private List<RestoreStep> undelete(BucketRow bucket, Undeletion.Scope scope, boolean dryRun) {
-        var undeletion =
-                new Undeletion(
-                        metadata,
-                        bucket,
-                        scope,
-                        metadata.history().endsMs(),
-                        RequestOrigin.UNKNOWN,
-                        UUID::randomUUID,
-                        () -> _ -> Optional.empty());
-        List<RestoreStep> steps = new ArrayList<>();
-        for (String after = ""; after != null; ) {
-            ListingDiff page = undeletion.changes("", after, 3);
-            steps.addAll(undeletion.undo(page.changes(), (_, _, _, _) -> true, dryRun));
-            after = page.next();
-        }
-        return steps;
+        Undeletion undeletion = TestRestore.undelete(metadata, bucket, scope, UUID::randomUUID);
+        return TestRestore.run(undeletion, "", TestRestore.ALL, dryRun);
     }
 
     private void write(int count) {

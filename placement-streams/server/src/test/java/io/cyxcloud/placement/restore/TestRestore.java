@@ -30,16 +30,26 @@ public final class TestRestore {
                 () -> _ -> Optional.empty());
     }
 
+    /** Starts an undelete now. It asks for an id just before each command. */
+    public static Undeletion undelete(
+            Metadata metadata, BucketRow bucket, Undeletion.Scope scope, Supplier<UUID> ids) {
+        return new Undeletion(
+                metadata,
+                bucket,
+                scope,
+                metadata.history().endsMs(),
+                RequestOrigin.system("undelete", bucket.name()),
+                ids,
+                () -> _ -> Optional.empty());
+    }
+
     /** Runs a restore of all keys. A second call repeats it, as after a crash. */
-    public static List<RestoreStep> run(PointInTimeRestore restore) {
+    public static List<RestoreStep> run(Restore restore) {
         return run(restore, "", ALL, false);
     }
 
     public static List<RestoreStep> run(
-            PointInTimeRestore restore,
-            String prefix,
-            PointInTimeRestore.Guard guard,
-            boolean dryRun) {
+            Restore restore, String prefix, PointInTimeRestore.Guard guard, boolean dryRun) {
         List<RestoreStep> steps = new ArrayList<>();
         for (String after = ""; after != null; ) {
             ListingDiff page = restore.changes(prefix, after, PAGE_CHANGES);
