@@ -139,7 +139,7 @@ for (const [name, userOf] of [
 
 test('a user without history actions undoes its deletion and that of another user', async () => {
   const Bucket = await createBucket('undo');
-  for (const Key of ['earlier', 'mine', 'theirs']) await s3.putObject({Bucket, Key, Body: Key});
+  for (const Key of ['earlier', 'later', 'mine', 'ours', 'theirs']) await s3.putObject({Bucket, Key, Body: Key});
   await s3.deleteObject({Bucket, Key: 'earlier'});
   const arn = 'arn:aws:s3:::' + Bucket;
   const Action = ['s3:ListBucket', 's3:GetObject', 's3:PutObject', 's3:DeleteObject'];
@@ -147,11 +147,15 @@ test('a user without history actions undoes its deletion and that of another use
     await s3.deleteObject({Bucket, Key: 'theirs'});
     await tab.open('objects', {bucket: Bucket});
     await tab.fill('Select mine', true);
+    await tab.fill('Select ours', true);
     await tab.click('Delete selected');
     await tab.submit('Delete');
+    await tab.find('Undo');
+    await s3.deleteObject({Bucket, Key: 'later'});
     await tab.click('Undo');
-    await tab.see('Undeleted 1 object.');
-    assert.deepEqual(await keysOf(Bucket), ['mine']);
+    await tab.see('Undeleted 2 objects.');
+    assert.deepEqual(await keysOf(Bucket), ['mine', 'ours']);
+    await s3.putObject({Bucket, Key: 'later', Body: 'again'});
     await tab.open('objects', {bucket: Bucket});
     await tab.click('Show deleted');
     await tab.find('Undelete theirs');

@@ -40,6 +40,7 @@ public final class UndeleteApi {
      *
      * @param sinceMs the time of the earliest deletion to undo. The default is the start of the
      *     history window, but for a whole bucket the start of its last run of deletions
+     * @param untilMs the time of the latest deletion to undo; only for a key or a prefix
      * @param bucketId the deleted bucket; the default is the last one that had the name
      * @param printSteps as for a restore
      */
@@ -48,6 +49,7 @@ public final class UndeleteApi {
             @Nullable String key,
             @Nullable String prefix,
             @Nullable Long sinceMs,
+            @Nullable Long untilMs,
             @Nullable String bucketId,
             boolean dryRun,
             boolean printSteps) {}

@@ -114,6 +114,9 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
             throw AdminException.invalid(
                     Instant.ofEpochMilli(request.sinceMs()) + " is in the future");
         }
+        if (request.untilMs() != null && prefix == null) {
+            throw AdminException.invalid("untilMs needs a key or a prefix");
+        }
         BucketRow live = cluster.metadata().bucket(request.bucket()).orElse(null);
         String id = request.bucketId();
         if (live == null || (id != null && !id.equals(live.bucket().toString()))) {
@@ -263,7 +266,9 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
                 history.endsMs(),
                 request.printSteps(),
                 new Undeletion.Scope(
-                        Math.max(wantedMs, Math.max(allowedMs, history.fromMs())), versions));
+                        Math.max(wantedMs, Math.max(allowedMs, history.fromMs())),
+                        Objects.requireNonNullElse(request.untilMs(), Long.MAX_VALUE),
+                        versions));
     }
 
     private JobApi.Job preview(

@@ -95,6 +95,7 @@ public final class UndeleteCommand implements Callable<Integer> {
                 isPrefix || remote.key().isEmpty() ? null : remote.key(),
                 isPrefix ? remote.key() : null,
                 since == null ? null : Long.valueOf(sinceMs(since)),
+                null,
                 bucketId,
                 dryRun,
                 true);

@@ -41,17 +41,20 @@ function commonPrefix(names) {
   return shared.join('');
 }
 
-/** Returns the function that undoes a deletion that is about to start, or null if the user may not see the history. */
-async function prepareUndo(bucket, keys, prefixes) {
-  const times = await get('history/window').catch(() => null);
+/** Returns the server's time, or null if the user may not see the history. */
+const serverMs = async () => (await get('history/window').catch(() => null))?.nowMs ?? null;
+
+/** Returns the function that undoes a deletion that has just ended, or null. Later deletions are not its own. */
+async function prepareUndo(bucket, keys, prefixes, sinceMs) {
+  const untilMs = sinceMs && (await serverMs());
   const scope = keys.length === 1 && !prefixes.length ? {key: keys[0]} : {prefix: commonPrefix([...keys, ...prefixes])};
-  return times && (() => undelete({bucket, ...scope, sinceMs: times.nowMs}));
+  return untilMs && (() => undelete({bucket, ...scope, sinceMs, untilMs}));
 }
 
 /** Asks, then deletes keys and prefixes. Returns the number of deleted objects. Closing the dialog stops the deletion. */
 export async function remove(bucket, keys, prefixes = []) {
   if (!(await ask(keys, prefixes))) return 0;
-  const undo = await prepareUndo(bucket, keys, prefixes);
+  const sinceMs = await serverMs();
   const stop = new AbortController();
   const status = el('p', {role: 'status'}, 'Deleting…');
   const progress = el(
@@ -78,6 +81,7 @@ export async function remove(bucket, keys, prefixes = []) {
     cause => cause,
   );
   window.removeEventListener('beforeunload', warn);
+  const undo = await prepareUndo(bucket, keys, prefixes, sinceMs);
   if (stop.signal.aborted) {
     toast(failure || failed ? new Error(`The deletion was stopped. ${counts()}`) : counts(), deleted ? undo : null);
   } else if (failure || failed) {

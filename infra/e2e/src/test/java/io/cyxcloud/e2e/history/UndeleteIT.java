@@ -111,7 +111,8 @@ class UndeleteIT {
             assertThat(user.call(UndeleteApi.KEYS, list).keys())
                     .extracting(UndeleteApi.Key::key)
                     .containsExactly("docs/gone");
-            var request = new UndeleteApi.Request(bucket, null, "docs/", 1L, null, false, false);
+            var request =
+                    new UndeleteApi.Request(bucket, null, "docs/", 1L, null, null, false, false);
             JobApi.Job job = user.call(UndeleteApi.UNDELETE, request).job();
             assertThat(AdminJobs.follow(user, job, _ -> {}).state()).isEqualTo(JobState.FINISHED);
             assertThat(objects.keys()).containsExactly("docs/again", "docs/gone", "docs/new");
@@ -120,7 +121,7 @@ class UndeleteIT {
                     .contains("restore docs/earlier");
 
             run(0, "rb", "--force", location);
-            var whole = new UndeleteApi.Request(bucket, null, null, null, null, false, false);
+            var whole = new UndeleteApi.Request(bucket, null, null, null, null, null, false, false);
             assertThatThrownBy(() -> user.call(UndeleteApi.UNDELETE, whole))
                     .hasMessageContaining("that you may undelete");
             run(0, "undelete", location);

@@ -59,9 +59,14 @@ public final class Undeletion implements Restore {
      * The deletions to undo.
      *
      * @param sinceMs the log time of the earliest, Unix ms
+     * @param untilMs that of the latest; it does not apply to versions
      * @param versions whether to bring back deleted versions. A key that has any gets only those
      */
-    public record Scope(long sinceMs, boolean versions) {}
+    public record Scope(long sinceMs, long untilMs, boolean versions) {
+        public static Scope since(long sinceMs, boolean versions) {
+            return new Scope(sinceMs, Long.MAX_VALUE, versions);
+        }
+    }
 
     /** A longer pause separates two runs of deletions. It outlasts the failover of a machine. */
     private static final long PAUSE_MS_MAX = 60_000;
@@ -114,10 +119,19 @@ public final class Undeletion implements Restore {
     @Override
     public ListingDiff changes(String prefix, String after, int changesMax) {
         var query = new ListQuery(bucket, prefix, "", after, ListQuery.KEYS_MAX);
-        return ListingDiff.of(
-                metadata.listDeleted(query, scope.sinceMs(), scope.versions()),
-                ObjectPage.EMPTY,
-                changesMax);
+        ListingDiff page =
+                ListingDiff.of(
+                        metadata.listDeleted(query, scope.sinceMs(), scope.versions()),
+                        ObjectPage.EMPTY,
+                        changesMax);
+        return new ListingDiff(
+                page.changes().stream().filter(one -> deletedMs(one) <= scope.untilMs()).toList(),
+                page.scannedCount(),
+                page.next());
+    }
+
+    private static long deletedMs(KeyChange change) {
+        return Objects.requireNonNull(change.before()).sinceMs();
     }
 
     @Override
@@ -139,7 +153,7 @@ public final class Undeletion implements Restore {
         if (newest != null) {
             return undoVersions(change, newest, guard, quotas, dryRun);
         }
-        long timeMs = Objects.requireNonNull(change.before()).sinceMs() - 1;
+        long timeMs = deletedMs(change) - 1;
         try {
             // A key that was listed only for its versions has no time.
             if (timeMs > 0) {

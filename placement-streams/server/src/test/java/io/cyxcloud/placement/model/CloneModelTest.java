@@ -183,14 +183,14 @@ final class CloneModelTest {
     private void deleteAndUndelete(BucketId bucket, String key) {
         if (objects(bucket).containsKey(key)) {
             run(new DeleteObject(at.command(), bucket, key, new Always(), at.nowMs, null, false));
-            undelete(bucket, key, new Undeletion.Scope(0, false));
+            undelete(bucket, key, Undeletion.Scope.since(0, false));
         }
     }
 
     /** The collector may drop the fork while its bucket is deleted. */
     private void deleteAndUndelete(BucketId bucket) {
         SortedMap<String, Content> objects = objects(bucket);
-        var scope = new Undeletion.Scope(at.nowMs + 1, true);
+        var scope = Undeletion.Scope.since(at.nowMs + 1, true);
         remove(bucket);
         if (random.nextBoolean()) {
             at.advance(20);

@@ -116,6 +116,18 @@ class UndeletionTest {
     }
 
     @Test
+    void leavesTheDeletionsAfterATimeSpan() {
+        List.of("earlier", "later", "mine").forEach(this::put);
+        delete("earlier", null);
+        long sinceMs = at.nowMs + 1;
+        delete("mine", null);
+        var scope = new Undeletion.Scope(sinceMs, at.nowMs, false);
+        delete("later", null);
+        assertThat(undelete(metadata.bucket("b").orElseThrow(), scope, false)).hasSize(1);
+        assertThat(contents()).containsOnlyKeys("mine");
+    }
+
+    @Test
     void keyWhoseVersionsWereAllDeletedGetsItsNewestOne() {
         setVersioning(BucketVersioning.ENABLED);
         put("key");
@@ -415,7 +427,7 @@ class UndeletionTest {
         clones.drop(BUCKET, fork);
         DeletedBucket deleted = metadata.deletedBucketsNamed("fork").getFirst();
         assertThat(undeleteBucket(deleted, 0)).isInstanceOf(BucketDone.class);
-        assertThat(undelete(deleted.row(), new Undeletion.Scope(0, false), false)).hasSize(1);
+        assertThat(undelete(deleted.row(), Undeletion.Scope.since(0, false), false)).hasSize(1);
         var _ = new CloneCollector(clones, clones::hasBucket).run(at.nowMs);
         assertThat(metadata.object(fork, "key")).isPresent();
         assertThat(metadata.size(List.of(fork))).isEqualTo(metadata.size(List.of(BUCKET)));
@@ -440,7 +452,7 @@ class UndeletionTest {
     private List<RestoreStep> undelete(long sinceMs, boolean versions, boolean dryRun) {
         return undelete(
                 metadata.bucket("b").orElseThrow(),
-                new Undeletion.Scope(sinceMs, versions),
+                Undeletion.Scope.since(sinceMs, versions),
                 dryRun);
     }
 
