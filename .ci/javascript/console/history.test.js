@@ -108,8 +108,10 @@ for (const [name, userOf] of [
       assert.deepEqual(await keysOf(Bucket), [...keys.slice(0, 3), '2026/q4.pdf', 'notes.txt', 'summary.txt']);
 
       await tab.open('history', {bucket: Bucket});
-      await tab.click('Restore to the From moment'); // The default is the bucket's creation.
-      await tab.see('keys to change');
+      await tab.find('Undelete since the From moment');
+      assert.equal(await tab.has('Restore to the From moment'), false); // The default is the bucket's creation.
+      await tab.click('Undelete since the From moment');
+      await tab.see('1 key to change');
       await tab.click('Cancel');
       await tab.fill('From', before);
       await tab.click('Restore to the From moment');

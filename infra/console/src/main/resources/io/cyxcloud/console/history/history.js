@@ -78,6 +78,12 @@ export async function history(container, {bucket, prefix = '', key}, signal) {
   const recent = key ? null : activity(view, prefix);
   const from = momentControl('From', view, ms => compare(ms, Math.max(ms, range.toMs)));
   const to = momentControl('To', view, ms => compare(Math.min(ms, range.fromMs), ms));
+  const whole = key ? {key} : {prefix};
+  // The default moment can be the bucket's creation, and a restore to that would delete everything.
+  const restoreToFrom = button('Restore to the From moment', () => view.restore(whole, range.fromMs), {
+    title: 'Choose a moment first',
+  });
+  restoreToFrom.disabled = true;
   function showRange() {
     from.show(range.fromMs);
     to.show(range.toMs);
@@ -85,6 +91,8 @@ export async function history(container, {bucket, prefix = '', key}, signal) {
   }
   function compare(...times) {
     [range.fromMs, range.toMs] = times.map(ms => Math.min(nowMs, Math.max(firstMs, ms)));
+    restoreToFrom.disabled = false;
+    restoreToFrom.removeAttribute('title');
     showRange();
     return changes.reload();
   }
@@ -103,9 +111,10 @@ export async function history(container, {bucket, prefix = '', key}, signal) {
         {class: 'moments'},
         from,
         to,
-        button('Restore to the From moment', () => view.restore(key ? {key} : {prefix}, range.fromMs), {
-          class: 'primary',
-        }),
+        actions(
+          button('Undelete since the From moment', () => view.undelete(whole, range.fromMs), {class: 'primary'}),
+          restoreToFrom,
+        ),
       ),
       progress,
       changes,
