@@ -61,9 +61,18 @@ public final class UndeleteApi {
      * @param sinceMs earlier deletions stay; it may be later than requested
      * @param undeletesBucket whether the bucket was deleted
      * @param warnings what does not come back, apart from the keys that the job skips
+     * @param isPartial whether deletions that a whole bucket's undelete should undo may be out of
+     *     reach; a warning then says so
+     * @param earlierVersionsMs the {@code sinceMs} that would also bring back the earlier deleted
+     *     versions of a whole bucket; null if there can be none
      */
     public record Started(
-            JobApi.Job job, long sinceMs, boolean undeletesBucket, List<String> warnings) {}
+            JobApi.Job job,
+            long sinceMs,
+            boolean undeletesBucket,
+            List<String> warnings,
+            boolean isPartial,
+            @Nullable Long earlierVersionsMs) {}
 
     public static final Endpoint<KeysRequest, Keys> KEYS =
             Endpoint.get(

@@ -12,7 +12,6 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.jobs.migration.Migration;
 import io.cyxcloud.jobs.snapshot.RestorePlan;
 import io.cyxcloud.placement.api.Metadata;
-import io.cyxcloud.placement.api.RetainedHistory;
 import io.cyxcloud.placement.api.query.BucketReply;
 import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.api.query.ObjectPage;
@@ -20,6 +19,7 @@ import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.DeletedBucket;
 import io.cyxcloud.placement.restore.Point;
 import io.cyxcloud.placement.restore.Undeletion;
+import io.cyxcloud.placement.restore.core.DeletionRange;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
@@ -132,11 +132,13 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
         }
         List<String> warnings = prefix == null && id == null ? checkEarlier(live) : List.of();
         var access = UndeleteAccess.of(cluster, caller, S3Permissions.of(cluster, caller, live));
-        RestorePlan plan = plan(request, prefix, access);
+        DeletionRange range = range(request, prefix, access);
+        RestorePlan plan = plan(request, prefix, access, range);
         Migration.requireDetached(cluster.metadata(), live.name());
         return started(
                 request.dryRun() ? preview(access, access::refreshed, plan) : start(live, plan),
                 plan,
+                range,
                 false,
                 warnings);
     }
@@ -195,7 +197,8 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
             throws IOException, InterruptedException {
         BucketRow row = deleted.row();
         var access = UndeleteAccess.of(cluster, caller, deleted);
-        RestorePlan plan = plan(request, null, access);
+        DeletionRange range = range(request, null, access);
+        RestorePlan plan = plan(request, null, access, range);
         List<String> warnings = new ArrayList<>();
         for (JobKind kind : deleted.endedJobs()) {
             warnings.add(
@@ -206,7 +209,7 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
             warnings.add("the replication rules do not come back: add the target again");
         }
         if (request.dryRun()) {
-            return started(preview(access, () -> access, plan), plan, true, warnings);
+            return started(preview(access, () -> access, plan), plan, range, true, warnings);
         }
         JobRoutes.admitRestore(cluster.metadata(), caller, row);
         BucketReply reply =
@@ -221,7 +224,7 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
                                         System.currentTimeMillis()));
         return switch (reply) {
             case BucketReply.BucketDone done ->
-                    started(start(done.row(), plan), plan, true, warnings);
+                    started(start(done.row(), plan), plan, range, true, warnings);
             case BucketReply.BucketRejected rejected ->
                     throw AdminException.conflict(
                             "cannot undelete the bucket: %s: %s"
@@ -238,35 +241,48 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
     }
 
     /** Takes a null prefix for the whole bucket. */
-    private RestorePlan plan(
+    private DeletionRange range(
             UndeleteApi.Request request, @Nullable String prefix, UndeleteAccess access)
             throws IOException, InterruptedException {
         Metadata metadata = cluster.metadata();
         BucketRow bucket = access.permissions().bucket();
-        String listed = Objects.requireNonNullElse(prefix, "");
-        long allowedMs = access.sinceMs(listed);
+        long allowedMs = access.sinceMs(Objects.requireNonNullElse(prefix, ""));
+        long fromMs = metadata.history().fromMs();
+        if (prefix != null) {
+            long wantedMs = Objects.requireNonNullElse(request.sinceMs(), 0L);
+            return new DeletionRange(Math.max(wantedMs, Math.max(allowedMs, fromMs)), false, null);
+        }
+        return DeletionRange.of(
+                request.sinceMs(),
+                metadata.deletionTimesMs(bucket.bucket()),
+                bucket.createdMs(),
+                fromMs,
+                allowedMs);
+    }
+
+    /** Takes a null prefix for the whole bucket. */
+    private RestorePlan plan(
+            UndeleteApi.Request request,
+            @Nullable String prefix,
+            UndeleteAccess access,
+            DeletionRange range)
+            throws IOException, InterruptedException {
+        BucketRow bucket = access.permissions().bucket();
         boolean versions = prefix == null && bucket.rules().isVersioned();
         if (versions
                 && !access.isExempt()
                 && !access.permissions().allows(Action.LIST_BUCKET_VERSIONS, null)) {
             throw caller.denial("s3:ListBucketVersions", PolicyRequest.arn(bucket.name()));
         }
-        long wantedMs =
-                request.sinceMs() != null
-                        ? request.sinceMs()
-                        : prefix == null
-                                ? Undeletion.lastRunMs(metadata.deletionTimesMs(bucket.bucket()))
-                                : 0;
-        RetainedHistory history = metadata.history();
         return new RestorePlan(
                 Point.NOW,
-                listed,
+                Objects.requireNonNullElse(prefix, ""),
                 request.key(),
                 caller.requestOrigin(bucket.name()),
-                history.endsMs(),
+                cluster.metadata().history().endsMs(),
                 request.printSteps(),
                 new Undeletion.Scope(
-                        Math.max(wantedMs, Math.max(allowedMs, history.fromMs())),
+                        range.sinceMs(),
                         Objects.requireNonNullElse(request.untilMs(), Long.MAX_VALUE),
                         versions));
     }
@@ -285,8 +301,23 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
     }
 
     private static UndeleteApi.Started started(
-            JobApi.Job job, RestorePlan plan, boolean undeletesBucket, List<String> warnings) {
+            JobApi.Job job,
+            RestorePlan plan,
+            DeletionRange range,
+            boolean undeletesBucket,
+            List<String> warnings) {
+        List<String> all = new ArrayList<>(warnings);
+        if (range.isPartial()) {
+            all.add(
+                    "objects may be missing: deletions before %s have left the history, or precede your access"
+                            .formatted(Instant.ofEpochMilli(range.sinceMs())));
+        }
         return new UndeleteApi.Started(
-                job, Objects.requireNonNull(plan.deletions()).sinceMs(), undeletesBucket, warnings);
+                job,
+                range.sinceMs(),
+                undeletesBucket,
+                all,
+                range.isPartial(),
+                Objects.requireNonNull(plan.deletions()).versions() ? range.earlierMs() : null);
     }
 }

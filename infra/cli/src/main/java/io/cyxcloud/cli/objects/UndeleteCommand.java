@@ -1,6 +1,7 @@
 package io.cyxcloud.cli.objects;
 
 import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.history.HistoryApi;
 import io.cyxcloud.admin.history.HistoryApi.RestoreResult;
 import io.cyxcloud.admin.history.Points;
 import io.cyxcloud.admin.history.UndeleteApi;
@@ -16,6 +17,7 @@ import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -31,8 +33,8 @@ import picocli.CommandLine.Spec;
         name = "undelete",
         description = "Bring back deleted objects or a deleted bucket.",
         footer = {
-            "It works within the history window, and never removes or overwrites anything. For s3://BUCKET it undoes the last run of deletions, such as that of 'rb --force', including deleted versions.",
-            "Exit code: 0 if everything came back (or would, with --dry-run); 1 otherwise, or if a key or prefix has nothing to undelete.",
+            "It works within the history window, and never removes or overwrites anything. For s3://BUCKET it undoes the last run of deletions, such as that of 'rb --force', including deleted versions. It then prints the commands for earlier deletions.",
+            "Exit code: 0 if everything came back (or would, with --dry-run); 1 otherwise, if the history may lack a part of the run, or if a key or prefix has nothing to undelete.",
             "Examples:",
             "  cyxcloud undelete s3://photos/cat.jpg",
             "  cyxcloud undelete --since 2h --dry-run s3://photos/2026/",
@@ -40,6 +42,9 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class UndeleteCommand implements Callable<Integer> {
+    /** Counts up to 100,000 remaining keys, which takes seconds. */
+    private static final int COUNTED_PAGES_MAX = 500;
+
     @Parameters(
             index = "0",
             arity = "0..1",
@@ -134,18 +139,70 @@ public final class UndeleteCommand implements Callable<Integer> {
                         RestoreResult.class);
         report.printSummary(result);
         boolean isBucket = request.key() == null && request.prefix() == null;
+        boolean foundNothing = result.changed() + result.skipped() == 0;
         Terminal.note(
                 spec,
-                "deletions before %s were not undone%s"
-                        .formatted(
-                                Instant.ofEpochMilli(started.sinceMs()),
-                                isBucket && since == null ? "; --since selects another time" : ""));
-        if (!isBucket && result.changed() + result.skipped() == 0) {
+                "deletions before %s %s not undone"
+                        .formatted(Instant.ofEpochMilli(started.sinceMs()), dryRun ? "are" : "were"));
+        if (!isBucket && foundNothing) {
             throw new OperatorException(
                     "nothing to undelete: no such key is deleted since then"
                             + (request.key() == null ? "" : ". End a prefix with '/'"));
         }
-        return result.skipped() == 0 ? 0 : 1;
+        boolean leavesKeys = isBucket && reportRemaining(client, request.bucket(), started);
+        boolean isPartial = started.isPartial() || (isBucket && reportOvertaken(client, started));
+        return result.skipped() > 0 || isPartial || (foundNothing && leavesKeys) ? 1 : 0;
+    }
+
+    /** Returns whether the history has lost some of the deletions while the job ran. */
+    private boolean reportOvertaken(AdminClient client, UndeleteApi.Started started)
+            throws IOException, InterruptedException {
+        long fromMs =
+                client.call(HistoryApi.WINDOW, new HistoryApi.WindowRequest(null, null)).fromMs();
+        if (fromMs > started.sinceMs()) {
+            Terminal.note(
+                    spec,
+                    "objects may be missing: deletions before %s have left the history meanwhile"
+                            .formatted(Instant.ofEpochMilli(fromMs)));
+        }
+        return fromMs > started.sinceMs();
+    }
+
+    /** Prints the commands for what stays deleted in a bucket, and returns whether keys do. */
+    private boolean reportRemaining(AdminClient client, String bucket, UndeleteApi.Started started)
+            throws IOException, InterruptedException {
+        Long earlierMs = started.earlierVersionsMs();
+        if (earlierMs != null) {
+            Terminal.note(
+                    spec,
+                    "for versions that were deleted earlier, run: cyxcloud undelete --since %s s3://%s"
+                            .formatted(Instant.ofEpochMilli(earlierMs), bucket));
+        }
+        if (dryRun) {
+            return false; // All keys are still deleted, and the bucket may be too.
+        }
+        long count = 0;
+        String after = null;
+        int pageCount = 0;
+        do {
+            UndeleteApi.Keys page =
+                    client.call(
+                            UndeleteApi.KEYS,
+                            new UndeleteApi.KeysRequest(bucket, null, null, after));
+            count += page.keys().size();
+            after = page.next();
+        } while (after != null && ++pageCount < COUNTED_PAGES_MAX);
+        if (count > 0 || after != null) {
+            Terminal.note(
+                    spec,
+                    String.format(
+                            Locale.ROOT,
+                            "keys that are still deleted: %,d%s. To undelete them, run: cyxcloud undelete --recursive s3://%s",
+                            count,
+                            after == null ? "" : " or more",
+                            bucket));
+        }
+        return count > 0;
     }
 
     private int listBuckets(AdminClient client) throws IOException, InterruptedException {

@@ -10,14 +10,14 @@ export async function undelete(request) {
   const progress = el('div', {class: 'toast'});
   document.getElementById('toasts').append(progress);
   const {result} = await follow(started.job, progress).finally(() => progress.remove());
-  if (result.skipped || started.warnings.length)
+  const warnings = [...started.warnings];
+  if (started.undeletesBucket && (await get('history/deleted', {bucket: request.bucket})).keys.length)
+    warnings.push('Some keys are still deleted. "Show deleted" in the bucket lists them.');
+  if (result.skipped || warnings.length)
     await dialog({
       title: 'Not everything came back',
       wide: true,
-      content: [
-        started.warnings.map(warning => el('p', {}, warning)),
-        steps('skipped', result.skipped, result.firstSkipped),
-      ],
+      content: [warnings.map(warning => el('p', {}, warning)), steps('skipped', result.skipped, result.firstSkipped)],
     });
   const objects = plural(result.changed, 'object');
   toast(started.undeletesBucket ? `Undeleted ${request.bucket} with ${objects}.` : `Undeleted ${objects}.`);

@@ -76,7 +76,10 @@ class UndeleteIT {
                         .split(" +", -1)[1];
 
         assertThat(run(0, "undelete", "--bucket-id", firstId, location))
-                .contains("undeleted the bucket", "restore kept, version " + oldId);
+                .contains(
+                        "undeleted the bucket",
+                        "restore kept, version " + oldId,
+                        "still deleted: 1. To undelete them, run: cyxcloud undelete --recursive");
         assertThat(versions()).isEqualTo(before);
         assertThat(s3.getBucketTagging(b -> b.bucket(bucket)).join().tagSet()).containsExactly(tag);
         assertThat(
@@ -86,6 +89,8 @@ class UndeleteIT {
                                 .join()
                                 .asByteArray())
                 .isEqualTo(large);
+        run(0, "undelete", "--recursive", location);
+        assertThat(objects.keys()).containsExactly("hidden", "kept");
     }
 
     @Test

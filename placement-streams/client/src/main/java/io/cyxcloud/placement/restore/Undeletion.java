@@ -32,7 +32,6 @@ import io.cyxcloud.placement.restore.RestoreStep.Outcome;
 import io.cyxcloud.placement.restore.core.KeyChange;
 import io.cyxcloud.placement.restore.core.ListingDiff;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,9 +67,6 @@ public final class Undeletion implements Restore {
         }
     }
 
-    /** A longer pause separates two runs of deletions. It outlasts the failover of a machine. */
-    private static final long PAUSE_MS_MAX = 60_000;
-
     private final Metadata metadata;
     private final BucketId bucket;
     private final boolean isBucketDeleted;
@@ -102,18 +98,6 @@ public final class Undeletion implements Restore {
         this.origin = origin;
         this.ids = ids;
         this.batchQuotas = new BatchQuotas(batchQuotas);
-    }
-
-    /** Returns when the last run of some deletions began, in Unix ms, or 0 if there are none. */
-    public static long lastRunMs(List<Long> deletionTimesMs) {
-        long firstMs = 0;
-        for (long timeMs : deletionTimesMs.stream().sorted(Comparator.reverseOrder()).toList()) {
-            if (firstMs - timeMs > PAUSE_MS_MAX) {
-                break;
-            }
-            firstMs = timeMs;
-        }
-        return firstMs;
     }
 
     @Override

@@ -45,6 +45,7 @@ import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.restore.RestoreStep;
 import io.cyxcloud.placement.restore.TestRestore;
 import io.cyxcloud.placement.restore.Undeletion;
+import io.cyxcloud.placement.restore.core.DeletionRange;
 import io.cyxcloud.testkit.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -436,17 +437,49 @@ class UndeletionTest {
     @Test
     void lastRunOfDeletionsBeginsAfterAPause() {
         List.of("early", "first", "second").forEach(this::put);
-        assertThat(Undeletion.lastRunMs(metadata.deletionTimesMs(BUCKET))).isZero();
         delete("early", null);
+        long earlyMs = at.nowMs;
         at.nowMs += 61_000;
         delete("first", null);
         at.nowMs += 45_000;
         delete("second", null);
-        long sinceMs = Undeletion.lastRunMs(metadata.deletionTimesMs(BUCKET));
-        assertThat(undelete(sinceMs, false, false))
+        DeletionRange run = range(null, 0);
+        assertThat(run.isPartial()).isFalse();
+        assertThat(run.earlierMs()).isEqualTo(earlyMs);
+        assertThat(undelete(run.sinceMs(), false, false))
                 .extracting(RestoreStep::key)
                 .containsExactly("first", "second");
-        assertThat(Undeletion.lastRunMs(metadata.deletionTimesMs(BUCKET))).isEqualTo(sinceMs);
+        assertThat(range(null, 0)).isEqualTo(run);
+        assertThat(range(earlyMs, 0)).isEqualTo(new DeletionRange(earlyMs, false, null));
+        assertThat(range(null, at.nowMs).isPartial()).isTrue();
+    }
+
+    @Test
+    void runThatMayHaveBegunBeforeTheHistoryIsPartial() {
+        List.of("trimmed", "kept").forEach(this::put);
+        delete("trimmed", null);
+        at.nowMs += 10;
+        at.broadcast(() -> new ObjectCommand.TrimHistory(at.command(), 0, "test"));
+        assertThat(range(null, 0).isPartial()).isTrue();
+        delete("kept", null);
+        assertThat(range(null, 0).isPartial()).isTrue();
+        assertThat(range(1L, 0).isPartial()).isTrue();
+        assertThat(undelete(range(null, 0).sinceMs(), false, false))
+                .extracting(RestoreStep::key)
+                .containsExactly("kept");
+        long fromMs = metadata.history().fromMs();
+        assertThat(DeletionRange.of(null, List.of(fromMs + 9), fromMs + 5, fromMs, 0))
+                .as("a bucket that is younger than the history")
+                .isEqualTo(new DeletionRange(fromMs + 5, false, null));
+    }
+
+    private DeletionRange range(@Nullable Long requestedMs, long allowedMs) {
+        return DeletionRange.of(
+                requestedMs,
+                metadata.deletionTimesMs(BUCKET),
+                1,
+                metadata.history().fromMs(),
+                allowedMs);
     }
 
     private List<RestoreStep> undelete(long sinceMs, boolean versions, boolean dryRun) {
