@@ -15,20 +15,34 @@ import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
+import io.cyxcloud.events.object.ObjectCommand.CommitPart;
+import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.PutAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
+import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
+import io.cyxcloud.events.object.PartReference;
+import io.cyxcloud.events.object.UploadPart;
+import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.StreamSlice;
+import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.query.StoredVersion;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.restore.RestoreStep;
+import io.cyxcloud.placement.restore.Undeletion;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,6 +117,57 @@ class TransitionTest {
         assertThat(at.sweep()).as("the history keeps the old stream").hasSize(1);
         at.advance(240);
         assertThat(at.sweep()).containsExactlyInAnyOrder(lost.firstStream(), old.firstStream());
+    }
+
+    @Test
+    void anUndeletedMultipartVersionKeepsItsPartsAndIsRewrappedAndMoved(@TempDir Path directory) {
+        rules(BucketVersioning.ENABLED);
+        Streamed old = at.streamed();
+        StreamManifest stream = old.streams().getFirst();
+        UploadId upload = Given.upload(1);
+        var part = UploadPart.ofOneStream(1, Given.etag(1), at.nowMs, Map.of(), stream);
+        at.metadata.execute(
+                new StartUpload(at.command(), at.bucket, "k", upload, Given.TEMPLATE, at.nowMs));
+        at.metadata.execute(new CommitPart(at.command(), at.bucket, "k", upload, part, false));
+        at.metadata.execute(
+                new CompleteUpload(
+                        at.command(),
+                        at.bucket,
+                        "k",
+                        upload,
+                        upload.version(),
+                        List.of(new PartReference(1, Given.etag(1))),
+                        new Always(),
+                        at.nowMs,
+                        null,
+                        RequestOrigin.UNKNOWN,
+                        Bytes.EMPTY));
+        ObjectRow before = at.current("k");
+        at.metadata.execute(
+                new DeleteObject(
+                        at.command(), at.bucket, "k", new Always(), 1, before.name(), false));
+        at.advance(290);
+        assertThat(at.undelete(at.bucket, "k", Undeletion.Scope.since(0, true), () -> {}))
+                .singleElement()
+                .matches(RestoreStep::changes);
+        at.advance(400);
+        assertThat(at.sweep()).isEmpty();
+
+        rules(BucketVersioning.ENABLED, CURRENT);
+        var key = new WrappedKey("newer", stream.key().wrapped(), stream.key().noncePrefix());
+        ExactVersion stored = move(due().getFirst(), old).version();
+        at.metadata.execute(
+                new RewrapKeys(at.command(), at.bucket, "k", stored, List.of(key), null));
+        var copy = new Streamed(List.of(at.streamed().streams().getFirst().withKey(key)));
+        assertThat(at.metadata.execute(move(due().getFirst(), copy)))
+                .isInstanceOf(ObjectAccepted.class);
+        at.advance(400);
+        assertThat(at.sweep()).containsExactly(old.firstStream());
+        ObjectRow after = Objects.requireNonNull(at.metadata.find(at.bucket, "k", before.name()).row());
+        assertThat(after.version().content()).isEqualTo(before.version().content().withBody(copy));
+        assertThat(at.replay(directory, PackFixture.MINUTE_MS, "Uov"))
+                .as("a replay that has forgotten the deleted version")
+                .isEqualTo(at.objects.stream().map(task -> task.rows("Uov")).toList());
     }
 
     @Test
