@@ -108,8 +108,10 @@ for (const [name, userOf] of [
       assert.deepEqual(await keysOf(Bucket), [...keys.slice(0, 3), '2026/q4.pdf', 'notes.txt', 'summary.txt']);
 
       await tab.open('history', {bucket: Bucket});
-      await tab.click('Restore to the From moment'); // The default is the bucket's creation.
-      await tab.see('keys to change');
+      await tab.find('Undelete since the From moment');
+      assert.equal(await tab.has('Restore to the From moment'), false); // The default is the bucket's creation.
+      await tab.click('Undelete since the From moment');
+      await tab.see('1 key to change');
       await tab.click('Cancel');
       await tab.fill('From', before);
       await tab.click('Restore to the From moment');
@@ -139,7 +141,7 @@ for (const [name, userOf] of [
 
 test('a user without history actions undoes its deletion and that of another user', async () => {
   const Bucket = await createBucket('undo');
-  for (const Key of ['earlier', 'mine', 'theirs']) await s3.putObject({Bucket, Key, Body: Key});
+  for (const Key of ['earlier', 'later', 'mine', 'ours', 'theirs']) await s3.putObject({Bucket, Key, Body: Key});
   await s3.deleteObject({Bucket, Key: 'earlier'});
   const arn = 'arn:aws:s3:::' + Bucket;
   const Action = ['s3:ListBucket', 's3:GetObject', 's3:PutObject', 's3:DeleteObject'];
@@ -147,11 +149,15 @@ test('a user without history actions undoes its deletion and that of another use
     await s3.deleteObject({Bucket, Key: 'theirs'});
     await tab.open('objects', {bucket: Bucket});
     await tab.fill('Select mine', true);
+    await tab.fill('Select ours', true);
     await tab.click('Delete selected');
     await tab.submit('Delete');
+    await tab.find('Undo');
+    await s3.deleteObject({Bucket, Key: 'later'});
     await tab.click('Undo');
-    await tab.see('Undeleted 1 object.');
-    assert.deepEqual(await keysOf(Bucket), ['mine']);
+    await tab.see('Undeleted 2 objects.');
+    assert.deepEqual(await keysOf(Bucket), ['mine', 'ours']);
+    await s3.putObject({Bucket, Key: 'later', Body: 'again'});
     await tab.open('objects', {bucket: Bucket});
     await tab.click('Show deleted');
     await tab.find('Undelete theirs');

@@ -76,7 +76,10 @@ class UndeleteIT {
                         .split(" +", -1)[1];
 
         assertThat(run(0, "undelete", "--bucket-id", firstId, location))
-                .contains("undeleted the bucket", "restore kept, version " + oldId);
+                .contains(
+                        "undeleted the bucket",
+                        "restore kept, version " + oldId,
+                        "still deleted: 1. To undelete them, run: cyxcloud undelete --recursive");
         assertThat(versions()).isEqualTo(before);
         assertThat(s3.getBucketTagging(b -> b.bucket(bucket)).join().tagSet()).containsExactly(tag);
         assertThat(
@@ -86,6 +89,8 @@ class UndeleteIT {
                                 .join()
                                 .asByteArray())
                 .isEqualTo(large);
+        run(0, "undelete", "--recursive", location);
+        assertThat(objects.keys()).containsExactly("hidden", "kept");
     }
 
     @Test
@@ -111,7 +116,8 @@ class UndeleteIT {
             assertThat(user.call(UndeleteApi.KEYS, list).keys())
                     .extracting(UndeleteApi.Key::key)
                     .containsExactly("docs/gone");
-            var request = new UndeleteApi.Request(bucket, null, "docs/", 1L, null, false, false);
+            var request =
+                    new UndeleteApi.Request(bucket, null, "docs/", 1L, null, null, false, false);
             JobApi.Job job = user.call(UndeleteApi.UNDELETE, request).job();
             assertThat(AdminJobs.follow(user, job, _ -> {}).state()).isEqualTo(JobState.FINISHED);
             assertThat(objects.keys()).containsExactly("docs/again", "docs/gone", "docs/new");
@@ -120,7 +126,7 @@ class UndeleteIT {
                     .contains("restore docs/earlier");
 
             run(0, "rb", "--force", location);
-            var whole = new UndeleteApi.Request(bucket, null, null, null, null, false, false);
+            var whole = new UndeleteApi.Request(bucket, null, null, null, null, null, false, false);
             assertThatThrownBy(() -> user.call(UndeleteApi.UNDELETE, whole))
                     .hasMessageContaining("that you may undelete");
             run(0, "undelete", location);

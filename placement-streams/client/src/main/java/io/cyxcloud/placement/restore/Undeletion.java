@@ -1,6 +1,8 @@
 package io.cyxcloud.placement.restore;
 
 import io.cyxcloud.events.object.Annotation;
+import io.cyxcloud.events.object.AttributePath;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
@@ -30,7 +32,6 @@ import io.cyxcloud.placement.restore.RestoreStep.Outcome;
 import io.cyxcloud.placement.restore.core.KeyChange;
 import io.cyxcloud.placement.restore.core.ListingDiff;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -57,12 +58,14 @@ public final class Undeletion implements Restore {
      * The deletions to undo.
      *
      * @param sinceMs the log time of the earliest, Unix ms
+     * @param untilMs that of the latest; it does not apply to versions
      * @param versions whether to bring back deleted versions. A key that has any gets only those
      */
-    public record Scope(long sinceMs, boolean versions) {}
-
-    /** A longer pause separates two runs of deletions. It outlasts the failover of a machine. */
-    private static final long PAUSE_MS_MAX = 60_000;
+    public record Scope(long sinceMs, long untilMs, boolean versions) {
+        public static Scope since(long sinceMs, boolean versions) {
+            return new Scope(sinceMs, Long.MAX_VALUE, versions);
+        }
+    }
 
     private final Metadata metadata;
     private final BucketId bucket;
@@ -72,10 +75,7 @@ public final class Undeletion implements Restore {
     private final long horizonMs;
     private final RequestOrigin origin;
     private final Supplier<UUID> ids;
-    private final Supplier<Quotas> batchQuotas;
-
-    /** A dry run stores nothing, so reloading the usage would forget its earlier batches. */
-    private @Nullable Quotas plannedQuotas; // guarded by this
+    private final BatchQuotas batchQuotas;
 
     /** Takes the arguments of a {@link PointInTimeRestore}, with a scope instead of a point. */
     public Undeletion(
@@ -97,28 +97,25 @@ public final class Undeletion implements Restore {
         this.horizonMs = metadata.history().horizonMs();
         this.origin = origin;
         this.ids = ids;
-        this.batchQuotas = batchQuotas;
-    }
-
-    /** Returns when the last run of some deletions began, in Unix ms, or 0 if there are none. */
-    public static long lastRunMs(List<Long> deletionTimesMs) {
-        long firstMs = 0;
-        for (long timeMs : deletionTimesMs.stream().sorted(Comparator.reverseOrder()).toList()) {
-            if (firstMs - timeMs > PAUSE_MS_MAX) {
-                break;
-            }
-            firstMs = timeMs;
-        }
-        return firstMs;
+        this.batchQuotas = new BatchQuotas(batchQuotas);
     }
 
     @Override
     public ListingDiff changes(String prefix, String after, int changesMax) {
         var query = new ListQuery(bucket, prefix, "", after, ListQuery.KEYS_MAX);
-        return ListingDiff.of(
-                metadata.listDeleted(query, scope.sinceMs(), scope.versions()),
-                ObjectPage.EMPTY,
-                changesMax);
+        ListingDiff page =
+                ListingDiff.of(
+                        metadata.listDeleted(query, scope.sinceMs(), scope.versions()),
+                        ObjectPage.EMPTY,
+                        changesMax);
+        return new ListingDiff(
+                page.changes().stream().filter(one -> deletedMs(one) <= scope.untilMs()).toList(),
+                page.scannedCount(),
+                page.next());
+    }
+
+    private static long deletedMs(KeyChange change) {
+        return Objects.requireNonNull(change.before()).sinceMs();
     }
 
     @Override
@@ -126,19 +123,12 @@ public final class Undeletion implements Restore {
         if (isBucketDeleted && dryRun) {
             return changes.stream().map(one -> RestoreStep.of(one, Outcome.PLANNED, "")).toList();
         }
-        Quotas quotas = dryRun ? plannedQuotas() : batchQuotas.get();
+        Quotas quotas = batchQuotas.next(dryRun);
         Function<KeyChange, List<RestoreStep>> undo = one -> undoKey(one, guard, quotas, dryRun);
         return changes.stream()
                 .gather(Gatherers.mapConcurrent(PointInTimeRestore.KEYS_IN_FLIGHT_MAX, undo))
                 .flatMap(List::stream)
                 .toList();
-    }
-
-    private synchronized Quotas plannedQuotas() {
-        if (plannedQuotas == null) {
-            plannedQuotas = batchQuotas.get();
-        }
-        return plannedQuotas;
     }
 
     private List<RestoreStep> undoKey(
@@ -147,7 +137,7 @@ public final class Undeletion implements Restore {
         if (newest != null) {
             return undoVersions(change, newest, guard, quotas, dryRun);
         }
-        long timeMs = Objects.requireNonNull(change.before()).sinceMs() - 1;
+        long timeMs = deletedMs(change) - 1;
         try {
             // A key that was listed only for its versions has no time.
             if (timeMs > 0) {
@@ -161,7 +151,14 @@ public final class Undeletion implements Restore {
                                 origin,
                                 ids,
                                 batchQuotas);
-                return Stream.ofNullable(restore.undoKey(change, guard, quotas, false, dryRun))
+                String[] lost = {""};
+                Guard noting =
+                        (key, past, annotations, current) -> {
+                            lost[0] = lostAttributes(past.row());
+                            return guard.allows(key, past, annotations, current);
+                        };
+                return Stream.ofNullable(restore.undoKey(change, noting, quotas, false, dryRun))
+                        .map(step -> step.changes() ? step.withDetail(lost[0]) : step)
                         .toList();
             }
         } catch (OutOfHistoryException _) {
@@ -183,20 +180,33 @@ public final class Undeletion implements Restore {
                 break;
             }
             RestoreStep step = undoVersion(change, next, version, guard, quotas, dryRun);
+            String lost = lostAttributes(next.row());
             next = below(change.key(), version.sequence());
             if (step != null) {
                 boolean stops = !step.changes() && next != null;
-                steps.add(
-                        step.withDetail(
-                                "version %s%s%s"
-                                        .formatted(
-                                                version.name().text(),
-                                                stops ? " and older ones" : "",
-                                                step.changes() ? "" : ": " + step.detail())));
+                String subject =
+                        "version " + version.name().text() + (stops ? " and older ones" : "");
+                String note = step.changes() ? lost : step.detail();
+                steps.add(step.withDetail(note.isEmpty() ? subject : subject + ": " + note));
                 next = stops ? null : next;
             }
         }
         return steps;
+    }
+
+    /** Names what an object had and a restore resets; empty if there is nothing. */
+    private static String lostAttributes(@Nullable ObjectRow past) {
+        ObjectAttributes had =
+                past == null ? ObjectAttributes.DEFAULT : past.version().attributes();
+        ObjectAttributes kept = AttributePath.RESTORE.carry(had, ObjectAttributes.DEFAULT);
+        List<String> lost = new ArrayList<>();
+        if (!Objects.equals(had.acl(), kept.acl())) {
+            lost.add("grants");
+        }
+        if (had.hasLock() && !kept.hasLock()) {
+            lost.add("locks");
+        }
+        return lost.isEmpty() ? "" : "without its " + String.join(" and ", lost);
     }
 
     /** Returns null if the version exists again. */

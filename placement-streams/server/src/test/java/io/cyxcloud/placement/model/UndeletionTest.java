@@ -7,10 +7,13 @@ import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketCommand.SetBucketVersioning;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.bucket.BucketVersioning;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.Annotation;
+import io.cyxcloud.events.object.Grant;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.Permission;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
@@ -40,8 +43,9 @@ import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.restore.RestoreStep;
+import io.cyxcloud.placement.restore.TestRestore;
 import io.cyxcloud.placement.restore.Undeletion;
-import io.cyxcloud.placement.restore.core.ListingDiff;
+import io.cyxcloud.placement.restore.core.DeletionRange;
 import io.cyxcloud.testkit.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,7 +53,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -111,6 +114,18 @@ class UndeletionTest {
                 metadata.listDeleted(new ListQuery(BUCKET, "", "/", "", 10), sinceMs, false);
         assertThat(page.commonPrefixes()).containsExactly("b/");
         assertThat(page.entries()).extracting(ListedObject::key).containsExactly("late");
+    }
+
+    @Test
+    void leavesTheDeletionsAfterATimeSpan() {
+        List.of("earlier", "later", "mine").forEach(this::put);
+        delete("earlier", null);
+        long sinceMs = at.nowMs + 1;
+        delete("mine", null);
+        var scope = new Undeletion.Scope(sinceMs, at.nowMs, false);
+        delete("later", null);
+        assertThat(undelete(metadata.bucket("b").orElseThrow(), scope, false)).hasSize(1);
+        assertThat(contents()).containsOnlyKeys("mine");
     }
 
     @Test
@@ -181,6 +196,30 @@ class UndeletionTest {
                 .isEqualTo(ReplicationStatus.EXCLUDED);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reportsLostGrants(boolean byId) {
+        setVersioning(BucketVersioning.ENABLED);
+        for (String grantee : List.of("o", "other")) {
+            var acl = new Acl("o", List.of(new Grant(grantee, Permission.FULL_CONTROL)));
+            execute(
+                    ObjectCommand.CommitObject.withoutAnnotations(
+                            at.command(),
+                            BUCKET,
+                            grantee,
+                            Given.version(grantee.length(), 10)
+                                    .withAttributes(old -> old.withAcl(acl)),
+                            new Always()));
+            delete(grantee, byId ? at.current(grantee).name() : null);
+        }
+        assertThat(undelete(0, byId, false))
+                .hasSize(2)
+                .allMatch(RestoreStep::changes)
+                .filteredOn(step -> step.detail().endsWith("without its grants"))
+                .extracting(RestoreStep::key)
+                .containsExactly("other");
+    }
+
     @Test
     void undeletedDataOutlivesTheWindowAndACompaction() {
         setVersioning(BucketVersioning.ENABLED);
@@ -242,6 +281,51 @@ class UndeletionTest {
         assertThat(versions()).hasSize(1);
         assertThat(metadata.purgedMs(BUCKET, "key")).isPositive();
         assertThat(contents()).isEqualTo(Map.of("other", other));
+    }
+
+    @Test
+    void purgeOfOneVersionInADeletedSourceIsReportedForTheOthers() {
+        setVersioning(BucketVersioning.ENABLED);
+        var clones = new Clones(metadata);
+        clones.drop(BUCKET, clones.snapshot(BUCKET, "gone"));
+        put("key");
+        put("key");
+        VersionName oldest = versions().getLast().name();
+        versions().forEach(one -> delete(one.key(), one.name()));
+        DeletedBucket deleted = deleteBucket();
+        execute(
+                new ObjectCommand.PurgeObject(
+                        at.command(), BUCKET, "key", oldest, "test", false, RequestOrigin.UNKNOWN));
+        assertThat(undeleteBucket(deleted, 0)).isInstanceOf(BucketDone.class);
+        assertThat(undelete(0, true, false)).singleElement().matches(step -> !step.changes());
+    }
+
+    @Test
+    void purgeInAnUndeletedForkReachesADeletedFork() {
+        at.put("key", at.inline(), 0);
+        var clones = new Clones(metadata);
+        List<BucketId> forks = new ArrayList<>();
+        for (String name : List.of("back", "gone")) {
+            BucketId fork = clones.fork(BUCKET, null, name);
+            var _ = metadata.execute(new CreateBucket(at.command(), name, fork, "o", "", 1));
+            execute(new DeleteObject(at.command(), fork, "key", new Always(), 1, null, false));
+            assertThat(metadata.deleteBucket(name)).isInstanceOf(BucketDone.class);
+            clones.drop(BUCKET, fork);
+            forks.add(fork);
+        }
+        var _ = new CloneCollector(clones, clones::hasBucket).run(at.nowMs);
+        DeletedBucket back = metadata.deletedBucketsNamed("back").getFirst();
+        assertThat(undeleteBucket(back, 0)).isInstanceOf(BucketDone.class);
+        execute(
+                new ObjectCommand.PurgeObject(
+                        at.command(),
+                        forks.getFirst(),
+                        "key",
+                        null,
+                        "test",
+                        false,
+                        RequestOrigin.UNKNOWN));
+        assertThat(forks).allMatch(fork -> metadata.purgedMs(fork, "key") > 0);
     }
 
     @Test
@@ -308,6 +392,32 @@ class UndeletionTest {
     }
 
     @Test
+    void settingsAreForgottenAfterTheWindowWithoutAnotherDeletion() {
+        var policy = Bytes.copyOf(new byte[] {1});
+        var _ =
+                metadata.execute(
+                        new BucketCommand.ConfigureBucket(
+                                at.command(), "b", BucketSetting.POLICY, policy, 7, BUCKET));
+        var deletion = new DeletionId(new UUID(9, 9));
+        var _ =
+                metadata.execute(
+                        new BucketCommand.BeginBucketDeletion(at.command(), "b", deletion, 1));
+        var _ =
+                metadata.execute(
+                        new BucketCommand.FinishBucketDeletion(
+                                at.command(), "b", deletion, at.nowMs, 0));
+        Metadata last = metadata.withSettingsOf(metadata.deletedBucketsNamed("b").getFirst());
+        create(new BucketId(new UUID(7, 7)));
+        metadata.forgetDeletedBuckets();
+        assertThat(last.setting("b", BucketSetting.POLICY)).isPresent();
+
+        at.advance(PackFixture.HORIZON_MS / PackFixture.MINUTE_MS + 1);
+        metadata.forgetDeletedBuckets();
+        assertThat(last.setting("b", BucketSetting.POLICY)).isEmpty();
+        assertThat(metadata.bucket("b")).isPresent();
+    }
+
+    @Test
     void forkThatIsUndeletedBeforeItsSweepKeepsItsSize() {
         put("key");
         var clones = new Clones(metadata);
@@ -318,7 +428,7 @@ class UndeletionTest {
         clones.drop(BUCKET, fork);
         DeletedBucket deleted = metadata.deletedBucketsNamed("fork").getFirst();
         assertThat(undeleteBucket(deleted, 0)).isInstanceOf(BucketDone.class);
-        assertThat(undelete(deleted.row(), new Undeletion.Scope(0, false), false)).hasSize(1);
+        assertThat(undelete(deleted.row(), Undeletion.Scope.since(0, false), false)).hasSize(1);
         var _ = new CloneCollector(clones, clones::hasBucket).run(at.nowMs);
         assertThat(metadata.object(fork, "key")).isPresent();
         assertThat(metadata.size(List.of(fork))).isEqualTo(metadata.size(List.of(BUCKET)));
@@ -327,43 +437,61 @@ class UndeletionTest {
     @Test
     void lastRunOfDeletionsBeginsAfterAPause() {
         List.of("early", "first", "second").forEach(this::put);
-        assertThat(Undeletion.lastRunMs(metadata.deletionTimesMs(BUCKET))).isZero();
         delete("early", null);
+        long earlyMs = at.nowMs;
         at.nowMs += 61_000;
         delete("first", null);
         at.nowMs += 45_000;
         delete("second", null);
-        long sinceMs = Undeletion.lastRunMs(metadata.deletionTimesMs(BUCKET));
-        assertThat(undelete(sinceMs, false, false))
+        DeletionRange run = range(null, 0);
+        assertThat(run.isPartial()).isFalse();
+        assertThat(run.earlierMs()).isEqualTo(earlyMs);
+        assertThat(undelete(run.sinceMs(), false, false))
                 .extracting(RestoreStep::key)
                 .containsExactly("first", "second");
-        assertThat(Undeletion.lastRunMs(metadata.deletionTimesMs(BUCKET))).isEqualTo(sinceMs);
+        assertThat(range(null, 0)).isEqualTo(run);
+        assertThat(range(earlyMs, 0)).isEqualTo(new DeletionRange(earlyMs, false, null));
+        assertThat(range(null, at.nowMs).isPartial()).isTrue();
+    }
+
+    @Test
+    void runThatMayHaveBegunBeforeTheHistoryIsPartial() {
+        List.of("trimmed", "kept").forEach(this::put);
+        delete("trimmed", null);
+        at.nowMs += 10;
+        at.broadcast(() -> new ObjectCommand.TrimHistory(at.command(), 0, "test"));
+        assertThat(range(null, 0).isPartial()).isTrue();
+        delete("kept", null);
+        assertThat(range(null, 0).isPartial()).isTrue();
+        assertThat(range(1L, 0).isPartial()).isTrue();
+        assertThat(undelete(range(null, 0).sinceMs(), false, false))
+                .extracting(RestoreStep::key)
+                .containsExactly("kept");
+        long fromMs = metadata.history().fromMs();
+        assertThat(DeletionRange.of(null, List.of(fromMs + 9), fromMs + 5, fromMs, 0))
+                .as("a bucket that is younger than the history")
+                .isEqualTo(new DeletionRange(fromMs + 5, false, null));
+    }
+
+    private DeletionRange range(@Nullable Long requestedMs, long allowedMs) {
+        return DeletionRange.of(
+                requestedMs,
+                metadata.deletionTimesMs(BUCKET),
+                1,
+                metadata.history().fromMs(),
+                allowedMs);
     }
 
     private List<RestoreStep> undelete(long sinceMs, boolean versions, boolean dryRun) {
         return undelete(
                 metadata.bucket("b").orElseThrow(),
-                new Undeletion.Scope(sinceMs, versions),
+                Undeletion.Scope.since(sinceMs, versions),
                 dryRun);
     }
 
     private List<RestoreStep> undelete(BucketRow bucket, Undeletion.Scope scope, boolean dryRun) {
-        var undeletion =
-                new Undeletion(
-                        metadata,
-                        bucket,
-                        scope,
-                        metadata.history().endsMs(),
-                        RequestOrigin.UNKNOWN,
-                        UUID::randomUUID,
-                        () -> _ -> Optional.empty());
-        List<RestoreStep> steps = new ArrayList<>();
-        for (String after = ""; after != null; ) {
-            ListingDiff page = undeletion.changes("", after, 3);
-            steps.addAll(undeletion.undo(page.changes(), (_, _, _, _) -> true, dryRun));
-            after = page.next();
-        }
-        return steps;
+        Undeletion undeletion = TestRestore.undelete(metadata, bucket, scope, UUID::randomUUID);
+        return TestRestore.run(undeletion, "", TestRestore.ALL, dryRun);
     }
 
     private void write(int count) {
