@@ -314,6 +314,9 @@ class ReplicaRecoveryTest {
         Files.write(own.segments(PLAIN).getLast(), new byte[100], StandardOpenOption.APPEND);
         Files.writeString(
                 own.files().directory(PLAIN).resolve(PartitionScan.EPOCHS), "0\n1\n77 0\n");
+        // A hole in the last segment would count as a torn tail, as in the next test.
+        rewrite(own, HEARTBEATS, List.of());
+        own.write(HEARTBEATS, batches(HEARTBEATS), BATCH_COUNT / 2);
         corrupt(own, HEARTBEATS, 5);
         original.put(
                 HEARTBEATS,
