@@ -108,7 +108,9 @@ public final class Accounts {
                 new ObjectVersion(
                         new ObjectIdentity(new VersionId(id), 1),
                         ObjectContent.withoutParts(
-                                "e", Map.of(), new ObjectBody.Inline(dataKey, Bytes.ofHex("00"), 1)),
+                                "e",
+                                Map.of(),
+                                new ObjectBody.Inline(dataKey, Bytes.ofHex("00"), 1)),
                         ObjectAttributes.DEFAULT.withTags(tags));
         var _ =
                 metadata.execute(

@@ -72,17 +72,21 @@ record UndeleteAccess(
             return true;
         }
         var asOf = RequiredPermission.onObject(Action.GET_OBJECT_AS_OF, key, row.name().text());
-        var tags = Stream.concat(Stream.of(row.version().attributes().tags()), found.latestTags().stream());
+        var tags =
+                Stream.concat(
+                        Stream.of(row.version().attributes().tags()), found.latestTags().stream());
         // A right that was granted while the job runs does not cover its deletions.
         return unchangedSinceMs() <= scope.sinceMs()
                 && !permissions.isDenied(tags.map(asOf::withTags).toList())
-                && permissions.atAllTimes().mayRead(
-                        scope.versions()
-                                ? List.of(Action.GET_OBJECT, Action.GET_OBJECT_VERSION)
-                                : List.of(Action.GET_OBJECT),
-                        key,
-                        row,
-                        found.latestTags());
+                && permissions
+                        .atAllTimes()
+                        .mayRead(
+                                scope.versions()
+                                        ? List.of(Action.GET_OBJECT, Action.GET_OBJECT_VERSION)
+                                        : List.of(Action.GET_OBJECT),
+                                key,
+                                row,
+                                found.latestTags());
     }
 
     private OptionalLong findSinceMs(String prefix) {

@@ -55,7 +55,9 @@ public final class ObjectRoutes {
         S3Permissions permissions = S3Permissions.of(cluster, caller, bucket);
         permissions.requireReadNotDenied(request.key(), null);
         permissions.requireNotDenied(
-                List.of(RequiredPermission.onEveryVersion(Action.GET_OBJECT_VERSION, request.key())));
+                List.of(
+                        RequiredPermission.onEveryVersion(
+                                Action.GET_OBJECT_VERSION, request.key())));
         return Jobs.of(cluster)
                 .start(
                         caller,

@@ -146,7 +146,8 @@ public final class PurgeRoutes {
      * Returns the deleted buckets that a purge reaches besides its own. An administrator of that
      * bucket has no say in what another account once had under its name.
      */
-    static List<DeletedBucket> earlier(Caller caller, BucketRow bucket, List<DeletedBucket> deleted) {
+    static List<DeletedBucket> earlier(
+            Caller caller, BucketRow bucket, List<DeletedBucket> deleted) {
         boolean reachesAll = caller.reachesAllAccounts("*");
         return deleted.stream()
                 .filter(one -> !one.row().bucket().equals(bucket.bucket()))
@@ -173,7 +174,9 @@ public final class PurgeRoutes {
                 throw AdminException.denied(
                         "%s, because an earlier bucket of this name refuses it: %s"
                                 .formatted(
-                                        hasPurged ? "the purge is incomplete" : "nothing was purged",
+                                        hasPurged
+                                                ? "the purge is incomplete"
+                                                : "nothing was purged",
                                         e.getMessage()));
             }
             BucketRow one = permissions.bucket();

@@ -146,7 +146,8 @@ public final class ReplicationRoutes {
                 throw e;
             }
             throw AdminException.conflict(
-                    name + " belongs to another account. Use a key of that account, with s3:ListAllMyBuckets");
+                    name
+                            + " belongs to another account. Use a key of that account, with s3:ListAllMyBuckets");
         }
     }
 

@@ -185,7 +185,11 @@ public final class SnapshotRoutes {
                             throw AdminException.conflict(
                                     "only a console creates forks; use --endpoint");
                         });
-        new ForkCreation(cluster.metadata(), users, caller, cluster.config().gateway().bucketsPerUserMax())
+        new ForkCreation(
+                        cluster.metadata(),
+                        users,
+                        caller,
+                        cluster.config().gateway().bucketsPerUserMax())
                 .run(
                         detached(request.bucket()),
                         request.snapshot() == null

@@ -43,7 +43,7 @@ class UndeleteAccessTest {
         BucketRow bucket = access.permissions().bucket();
         ObjectRow row = accounts.put(bucket, "k", Map.of("kind", kind));
         FoundVersion found = accounts.metadata.find(bucket.bucket(), "k", null);
-        return access.mayRead(new Undeletion.Scope(0, false), "k", row, found);
+        return access.mayRead(Undeletion.Scope.since(0, false), "k", row, found);
     }
 
     private static String toAll(String effect, String action, String more) {
@@ -78,10 +78,13 @@ class UndeleteAccessTest {
         BucketRow bucket = accounts.create("photos", Accounts.ROOT);
         for (Caller caller :
                 List.of(
-                        member("{'Effect':'Allow','Action':'s3:*',%s%s}".formatted(ON_PHOTOS, since)),
+                        member(
+                                "{'Effect':'Allow','Action':'s3:*',%s%s}"
+                                        .formatted(ON_PHOTOS, since)),
                         member(
                                 allow("s3:*"),
-                                "{'Effect':'Deny','Action':'s3:*',%s%s}".formatted(ON_PHOTOS, until)))) {
+                                "{'Effect':'Deny','Action':'s3:*',%s%s}"
+                                        .formatted(ON_PHOTOS, until)))) {
             UndeleteAccess access = access(caller, bucket);
             assertThat(access.permissions().mayList("")).isTrue();
             assertThatThrownBy(() -> access.sinceMs("")).hasMessageContaining("not allowed");
@@ -92,7 +95,8 @@ class UndeleteAccessTest {
     @Test
     void aBucketComesBackOnlyForWhoeverCouldCreateIt() {
         DeletedBucket open =
-                accounts.delete(accounts.create("photos", Accounts.ROOT, toAll("Allow", "s3:*", "")));
+                accounts.delete(
+                        accounts.create("photos", Accounts.ROOT, toAll("Allow", "s3:*", "")));
         assertThat(mayUndelete(Accounts.tenant(), open)).isFalse();
         assertThat(mayUndelete(member(), open)).isFalse();
         assertThat(mayUndelete(member("administrator:photos"), open)).isTrue();

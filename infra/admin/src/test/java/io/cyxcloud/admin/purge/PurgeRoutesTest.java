@@ -62,8 +62,10 @@ class PurgeRoutesTest {
         BucketRow live = accounts.create("photos", Accounts.ROOT);
         accounts.put(live, "k", Map.of());
         var id = new CommandId(UUID.randomUUID());
-        var command = new PurgeObject(id, live.bucket(), "k", null, "", false, RequestOrigin.UNKNOWN);
-        var reached = List.of(accounts.permissions(ROOT, live), accounts.permissions(ROOT, deleted));
+        var command =
+                new PurgeObject(id, live.bucket(), "k", null, "", false, RequestOrigin.UNKNOWN);
+        var reached =
+                List.of(accounts.permissions(ROOT, live), accounts.permissions(ROOT, deleted));
 
         assertThatThrownBy(() ->
                         PurgeRoutes.execute(

@@ -143,7 +143,8 @@ public final class UndeleteCommand implements Callable<Integer> {
         Terminal.note(
                 spec,
                 "deletions before %s %s not undone"
-                        .formatted(Instant.ofEpochMilli(started.sinceMs()), dryRun ? "are" : "were"));
+                        .formatted(
+                                Instant.ofEpochMilli(started.sinceMs()), dryRun ? "are" : "were"));
         if (!isBucket && foundNothing) {
             throw new OperatorException(
                     "nothing to undelete: no such key is deleted since then"

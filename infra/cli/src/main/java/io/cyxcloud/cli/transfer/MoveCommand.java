@@ -1,12 +1,12 @@
 package io.cyxcloud.cli.transfer;
 
 import io.cyxcloud.cli.transfer.CopyArguments.Source;
-import picocli.CommandLine.Option;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Moves files and objects. */

@@ -51,8 +51,7 @@ public record ProxiedRequest(
                     "x-cyx-csrf");
 
     /** These mark the cluster's own work. The gateway also reads them from the query. */
-    private static final Set<String> CLUSTER_HEADERS =
-            Set.of("x-cyx-internal", "x-cyx-migration");
+    private static final Set<String> CLUSTER_HEADERS = Set.of("x-cyx-internal", "x-cyx-migration");
 
     /** Throws {@link S3Exception} unless this is a request to S3, as opposed to IAM or STS. */
     public ProxiedRequest {

@@ -1,6 +1,5 @@
 package io.cyxcloud.tools.transfer;
 
-import io.cyxcloud.s3.object.ObjectReads;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.copy.RemoteVersion;
@@ -9,15 +8,13 @@ import io.cyxcloud.jobs.copy.core.ListingPage;
 import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.s3.object.ObjectReads;
 import io.cyxcloud.s3.protocol.core.Headers;
-import io.cyxcloud.s3.protocol.core.HttpDate;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 

@@ -128,7 +128,8 @@ class LocalTreeTest {
                 .hasMessageContaining("nothing was deleted");
         try (TransferProgress progress = progress()) {
             assertThatThrownBy(() ->
-                            new Moves(transfers, false).move(new Local(tree), BUCKET, items, progress))
+                            new Moves(transfers, false)
+                                    .move(new Local(tree), BUCKET, items, progress))
                     .hasMessageContaining("nothing was deleted");
         }
         assertThat(List.of(first, outside.resolve("file"))).allMatch(Files::exists);

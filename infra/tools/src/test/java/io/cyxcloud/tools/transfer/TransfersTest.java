@@ -164,7 +164,8 @@ class TransfersTest {
                 }
             });
 
-            new Moves(transfers, false).move(new Local(tree), BUCKET, items(new Local(tree)), progress);
+            new Moves(transfers, false)
+                    .move(new Local(tree), BUCKET, items(new Local(tree)), progress);
         }
 
         List<TransferItem> left = items(new Local(tree));
@@ -242,8 +243,8 @@ class TransfersTest {
         Files.createSymbolicLink(tree.resolve("b"), Files.createDirectory(tree.resolve("a")));
         List<TransferItem> items = items(BUCKET);
 
-        assertThatThrownBy(
-                        () -> new Moves(transfers, false).move(BUCKET, new Local(tree), items, progress))
+        assertThatThrownBy(() ->
+                        new Moves(transfers, false).move(BUCKET, new Local(tree), items, progress))
                 .hasMessageContaining("nothing was moved");
     }
 

@@ -306,15 +306,15 @@ final class CloneModelTest {
                     to,
                     key,
                     new Streamed(
-                            List.of(
-                                    streams.getFirst()
-                                            .withSlice(
-                                                    new StreamSlice(
-                                                            at.nowMs,
-                                                            at.nowMs,
-                                                            0,
-                                                            row.version().sizeBytes(),
-                                                            false))))
+                                    List.of(
+                                            streams.getFirst()
+                                                    .withSlice(
+                                                            new StreamSlice(
+                                                                    at.nowMs,
+                                                                    at.nowMs,
+                                                                    0,
+                                                                    row.version().sizeBytes(),
+                                                                    false))))
                             .withLease(0));
         }
     }

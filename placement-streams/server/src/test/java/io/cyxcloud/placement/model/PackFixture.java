@@ -269,10 +269,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                     return command().value();
                 };
         return TestRestore.run(
-                TestRestore.undelete(metadata, row, scope, ids),
-                key,
-                TestRestore.ALL,
-                false);
+                TestRestore.undelete(metadata, row, scope, ids), key, TestRestore.ALL, false);
     }
 
     /**

@@ -146,7 +146,8 @@ final class PackModelTest {
                     }
                 }
             }
-            case 12 -> versions(key).stream().filter(_ -> random.nextBoolean()).forEach(this::delete);
+            case 12 ->
+                    versions(key).stream().filter(_ -> random.nextBoolean()).forEach(this::delete);
             case 13, 14 -> {
                 var scope = Undeletion.Scope.since(0, random.nextInt(4) > 0);
                 at.undelete(at.bucket, key, scope, this::interfere);

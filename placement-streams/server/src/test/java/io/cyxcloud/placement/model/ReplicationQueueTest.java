@@ -266,7 +266,10 @@ final class ReplicationQueueTest {
                                 ObjectContent.withoutParts("e", Map.of(), at.inline()),
                                 ObjectAttributes.DEFAULT.withStorageClass("COMPACT")),
                         new WriteCondition.Imported(
-                                null, "", null, new ReplicaOrigin(sequence, name(sequence), false))));
+                                null,
+                                "",
+                                null,
+                                new ReplicaOrigin(sequence, name(sequence), false))));
     }
 
     private static VersionName name(int sequence) {

@@ -163,7 +163,8 @@ class TransitionTest {
                 .isInstanceOf(ObjectAccepted.class);
         at.advance(400);
         assertThat(at.sweep()).containsExactly(old.firstStream());
-        ObjectRow after = Objects.requireNonNull(at.metadata.find(at.bucket, "k", before.name()).row());
+        ObjectRow after =
+                Objects.requireNonNull(at.metadata.find(at.bucket, "k", before.name()).row());
         assertThat(after.version().content()).isEqualTo(before.version().content().withBody(copy));
         assertThat(at.replay(directory, PackFixture.MINUTE_MS, "Uov"))
                 .as("a replay that has forgotten the deleted version")

@@ -52,7 +52,8 @@ public record RemoteBucket(RawS3Client client, String name, boolean versioned, b
     /**
      * Confines the client of a CyxCloud cluster to the buckets of root's account, if its key
      * belongs to that account. Such a key could otherwise write to a bucket that a tenant has
-     * created under the expected name. A key that may not list buckets counts as one of root's account.
+     * created under the expected name. A key that may not list buckets counts as one of root's
+     * account.
      */
     public void confineToRootsAccount() throws IOException {
         XmlElement owner;

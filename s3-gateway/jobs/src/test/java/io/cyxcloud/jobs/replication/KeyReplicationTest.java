@@ -297,7 +297,11 @@ class KeyReplicationTest {
 
         replicate(Scope.PENDING);
 
-        assertThat(client.read(S3Request.of("GET", TO, "k").with("tagging", "").with("versionId", copy)))
+        assertThat(
+                        client.read(
+                                S3Request.of("GET", TO, "k")
+                                        .with("tagging", "")
+                                        .with("versionId", copy)))
                 .asString(UTF_8)
                 .contains("there");
         assertThat(versions(TO)).hasSize(keepsIds ? 1 : 2);
@@ -375,12 +379,16 @@ class KeyReplicationTest {
                 new Undeletion(
                         metadata,
                         row(FROM),
-                        new Undeletion.Scope(metadata.history().fromMs(), true),
+                        Undeletion.Scope.since(metadata.history().fromMs(), true),
                         metadata.history().endsMs(),
                         RequestOrigin.UNKNOWN,
                         UUID::randomUUID,
                         () -> _ -> Optional.empty());
-        assertThat(undeletion.undo(undeletion.changes("", "", 9).changes(), (_, _, _, _) -> true, false))
+        assertThat(
+                        undeletion.undo(
+                                undeletion.changes("", "", 9).changes(),
+                                (_, _, _, _) -> true,
+                                false))
                 .singleElement()
                 .matches(RestoreStep::changes);
     }
@@ -464,7 +472,9 @@ class KeyReplicationTest {
                     if (arguments != null && arguments[0] instanceof ForKey command) {
                         commands.add(command);
                     }
-                    if (refusesCommits && arguments != null && arguments[0] instanceof CommitObject) {
+                    if (refusesCommits
+                            && arguments != null
+                            && arguments[0] instanceof CommitObject) {
                         return new ObjectRejected(Rejection.INVALID_ARGUMENT, "refused");
                     }
                     Object result = method.invoke(real, arguments);

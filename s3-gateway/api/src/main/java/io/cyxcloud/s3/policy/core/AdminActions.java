@@ -17,7 +17,8 @@ public final class AdminActions {
      * The actions that show the keys of every bucket, whatever its policy. They also need {@link
      * #ACCESS_ALL_ACCOUNTS}.
      */
-    public static final Set<String> ON_ALL_ACCOUNTS = Set.of("admin:ListEvents", "admin:ListPurges");
+    public static final Set<String> ON_ALL_ACCOUNTS =
+            Set.of("admin:ListEvents", "admin:ListPurges");
 
     private static final String PREFIX = "admin:";
     private static final String NAMES =

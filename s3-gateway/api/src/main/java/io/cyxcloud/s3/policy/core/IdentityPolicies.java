@@ -97,8 +97,8 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
     public boolean reachesAllAccounts(String resource, ConditionValues values) {
         return evaluate(statements, ALL_ACCOUNTS, resource, values) == Verdict.ALLOWED
                 && restrictions.stream()
-                        .noneMatch(
-                                one -> evaluate(one, ALL_ACCOUNTS, resource, values) == Verdict.DENIED);
+                        .noneMatch(one ->
+                                evaluate(one, ALL_ACCOUNTS, resource, values) == Verdict.DENIED);
     }
 
     private static Verdict evaluate(
