@@ -22,6 +22,7 @@ import io.cyxcloud.jobs.snapshot.SnapshotSchedule;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.identity.UserCredentials;
@@ -105,7 +106,9 @@ public final class SnapshotRoutes {
         if (RestorePlan.needs(cluster.metadata(), request.bucket(), snapshot.id())) {
             throw AdminException.conflict("the snapshot is being restored; cancel that first");
         }
-        clones().drop(snapshot.source(), snapshot.id());
+        Clones clones = clones();
+        clones.drop(snapshot.source(), snapshot.id());
+        new CloneCollector(clones, clones::hasBucket).release(snapshot);
         return None.VALUE;
     }
 

@@ -63,6 +63,18 @@ public record CloneCollector(Clones clones, Predicate<Clone> hasBucket) {
         return new Pass(snapshotCount, forkCount, hasMore);
     }
 
+    /**
+     * Does one pass's work for a clone that was just dropped, so that usage and quotas need not
+     * wait for the next pass.
+     */
+    public void release(Clone dropped) {
+        for (int partition : clones.partitions().reversed()) {
+            if (sweep(partition, dropped)) {
+                return;
+            }
+        }
+    }
+
     /** Returns whether work remains. */
     private boolean sweep(int partition, Clone clone) {
         for (int step = 0; step < STEPS_PER_PASS_MAX; step++) {

@@ -223,6 +223,19 @@ final class CloneLifetimeTest {
     }
 
     @Test
+    void aReleasedSnapshotStopsCountingBeforeTheNextPass() {
+        at.put("k", at.streamed(), 0);
+        BucketId id = clones.snapshot(at.bucket, "a");
+        at.delete("k");
+        var snapshot = clones.findSnapshot(at.bucket, "a").orElseThrow();
+
+        clones.drop(at.bucket, id);
+        new CloneCollector(clones, _ -> true).release(snapshot);
+
+        assertThat(at.metadata.size(List.of(at.bucket))).isEqualTo(StoredSize.NONE);
+    }
+
+    @Test
     void aVersionCountsOnceHoweverManySnapshotsHaveIt() {
         at.put("k", at.streamed(), 0);
         List<BucketId> snapshots = new ArrayList<>();
