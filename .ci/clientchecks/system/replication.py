@@ -162,6 +162,10 @@ class Replication:
 
         for key in ("folder/", "folder/", "a//b", "/migrated", "undeleted", "deleted"):
             new.put_object(Bucket=bucket, Key=key)
+        upload = {"Bucket": bucket, "Key": "empty"}
+        upload["UploadId"] = new.create_multipart_upload(**upload)["UploadId"]
+        part = {"PartNumber": 1, "ETag": new.upload_part(PartNumber=1, Body=b"", **upload)["ETag"]}
+        new.complete_multipart_upload(MultipartUpload={"Parts": [part]}, **upload)
         new.put_object(Bucket=bucket, Key="cold", StorageClass="STANDARD_IA")
         new.put_object(Bucket=bucket, Key="secret", SSECustomerAlgorithm="AES256", SSECustomerKey="k" * 32)
         new.put_object(Bucket=bucket, Key="secret")
@@ -174,7 +178,7 @@ class Replication:
         catch_up(primary)
         require_equal(exceptions(primary), ["/migrated", "a//b", "deleted", "secret"])
         current = {one["Key"] for one in old.list_objects_v2(Bucket=bucket)["Contents"]}
-        require_equal(current, {"cold", "folder/", "migrated", "secret", "undeleted"})
+        require_equal(current, {"cold", "empty", "folder/", "migrated", "secret", "undeleted"})
         require_equal([one for one in versions(self.minio, bucket, "VersionId") if one[0] == "migrated"], before)
         eventually(lambda: require("replication_exceptions" in str(primary.admin("status")["alerts"]), "no alert"))
         primary.admin("replication/remove", bucket=bucket)

@@ -248,10 +248,11 @@ public record VersionCopier(
             try {
                 return send(original, upload, parts, checksums, atServer);
             } catch (RejectedRequestException e) {
+                // MinIO miscalculates the checksum of empty parts, which cannot have been damaged.
                 if (checksums.isEmpty()
                         || e.isTransient()
                         || (e.status() != 400 && e.status() != 501)
-                        || MISMATCHES.contains(e.code())) {
+                        || (MISMATCHES.contains(e.code()) && version.sizeBytes() > 0)) {
                     throw e;
                 }
             }
