@@ -135,7 +135,7 @@ class Store(contextlib.ExitStack):
         options = ["--address=127.0.0.1", f"--port={self.port}", f"--set=machine.port={self.first_port}", self.directory]
         if self.authority:
             options += [f"--set=gateway.tlsCertificate={self.certificate}", f"--set=gateway.tlsKey={self.key}"]
-        return [CYXCLOUD, "server", *options], env | SERVER_ENV
+        return [CYXCLOUD, "server", *self.flags, *options], env | SERVER_ENV
 
     def _minio(self):
         env = {"ROOT_USER": ROOT, "ROOT_PASSWORD": SECRET, "CI_CD": "on", "UPDATE": "off", "BROWSER": "off"}
