@@ -1,13 +1,24 @@
 """Operations on buckets, their settings and their history, and on policies."""
 
-from clientchecks.harness import require
 from clientchecks.model import audit
 from clientchecks.model.audit import same
 from clientchecks.model.cluster import ACTIONS, PROBER, eventually, xml
 from clientchecks.model.operation import Operation, only_if, pick
-from clientchecks.model.reference import KMS_KEY, MEMBERS, PREFIXES, ROOT, S3_KEY, Bucket, Point, Statement
+from clientchecks.model.reference import (
+    EVERYONE,
+    KEYS,
+    KMS_KEY,
+    MEMBERS,
+    PREFIXES,
+    ROOT,
+    S3_KEY,
+    TENANT,
+    Bucket,
+    Point,
+    Statement,
+)
 
-BUCKETS_MAX = 9
+BUCKETS_MAX = 12
 POINTS_MAX = 3
 OBJECT_RIGHTS = ("read", "write", "delete", "erase")
 YEAR_2100_MS = 4_102_444_800_000
@@ -26,16 +37,24 @@ def set_versioning(cluster, name, status, store=None):
 
 class CreateBucket(Operation):
     weight = 0
-    by_members = False
+    goals = ("no allow", "by a member", "by a tenant")
 
     def choose(self, chance, world, bucket):
         only_if(len(world.buckets) < BUCKETS_MAX)
         self.bucket = f"new{self.serial}"
         # The first three have one kind each.
         self.kind = len(world.buckets) if len(world.buckets) < 3 else chance.randrange(3)
+        only_if(self.user == ROOT or (len(world.buckets) >= 3 and self.kind != 2))
+        self.owner = TENANT if self.user == TENANT else ROOT
+
+    def denials(self, world, bucket):
+        return world.denials(self.user, "create", self.bucket, owner=self.owner)
+
+    def effects(self, world, bucket):
+        return {"by a tenant" if self.user == TENANT else self.user != ROOT and "by a member"}
 
     def created(self):
-        return Bucket(self.bucket, self.bucket, "Enabled" if self.kind else "", locking=self.kind == 2)
+        return Bucket(self.bucket, self.bucket, "Enabled" if self.kind else "", self.kind == 2, self.owner)
 
     def send(self, cluster, world, bucket):
         create_bucket(cluster, self.created(), user=self.user)
@@ -54,6 +73,7 @@ class RemoveBucket(Operation):
         self.force = chance.random() < 0.5
         only_if(len(world.buckets) > 4)
         only_if(not (bucket.replica or bucket.snapshots() or bucket.locking or bucket.permanent))
+        only_if(not any(one.user == EVERYONE for one in bucket.policy))
 
     def guards(self, world, bucket):
         return {"not empty"} if any(bucket.keys.values()) and not self.force else set()
@@ -66,6 +86,33 @@ class RemoveBucket(Operation):
 
     def apply(self, world, bucket):
         del world.buckets[self.bucket]
+
+
+class UndeleteBucket(RemoveBucket):
+    """Deletes a bucket with every version, and undoes that. The versions keep their ids."""
+
+    goals = ("unversioned", "versioned")
+
+    def choose(self, chance, world, bucket):
+        super().choose(chance, world, bucket)
+        only_if(self.force and bucket.live() and not bucket.exceeds_quota(0, 0))
+
+    def effects(self, world, bucket):
+        return {"versioned" if bucket.versioning else "unversioned"}
+
+    def send(self, cluster, world, bucket):
+        since_ms = cluster.pass_time() + 1
+        super().send(cluster, world, bucket)
+        started = cluster.post("history/undelete", bucket=cluster.name(self.bucket), sinceMs=since_ms)
+        result = cluster.finish(started["job"])
+        counts = started["undeletesBucket"], result["changed"], result["skipped"]
+        same(f"the undelete {result}", counts, (True, sum(map(len, bucket.keys.values())), 0))
+        audit.versions(cluster, bucket)
+        audit.settings(cluster, bucket)
+
+    def apply(self, world, bucket):
+        bucket.deleted.clear()
+        bucket.restored_into = True
 
 
 class SetVersioning(Operation):
@@ -168,14 +215,19 @@ class SetUserPolicy(Operation):
 
 
 class SetBucketPolicy(Operation):
+    weight = 3
     by_members = False
 
     def choose(self, chance, world, bucket):
         only_if(not bucket.restored_into)  # No request shows when the worker drops a policy from its cache.
+        only_if(bucket.owner == ROOT)
         self.statements = tuple(
             Statement(allows, user, tuple(chance.sample(OBJECT_RIGHTS, 2)), self.bucket, chance.choice(PREFIXES))
             for allows, user in zip((True, False, False), chance.choices(MEMBERS, k=3))
         )
+        if chance.random() < 0.5:  # Root must still be able to read, for the audits.
+            rights = (chance.choice(OBJECT_RIGHTS[1:]),)
+            self.statements += (Statement(False, EVERYONE, rights, self.bucket, chance.choice(PREFIXES[1:])),)
 
     def send(self, cluster, world, bucket):
         document = cluster.document(self.statements, self.serial, self.bucket)
@@ -184,6 +236,7 @@ class SetBucketPolicy(Operation):
 
     def apply(self, world, bucket):
         bucket.policy = self.statements
+        bucket.deleted.clear()  # Without the right to the history, only later deletions can be undone.
 
 
 class List(Operation):
@@ -213,8 +266,7 @@ class NoteTime(Operation):
         only_if(bucket.objects() and len(bucket.points) - len(bucket.snapshots()) < POINTS_MAX)
 
     def send(self, cluster, world, bucket):
-        now_ms = cluster.times_ms[self.bucket, f"time{self.serial}"] = cluster.get("history/window")["nowMs"]
-        eventually(lambda: require(cluster.get("history/window")["nowMs"] > now_ms, "the clock stands still"))
+        cluster.times_ms[self.bucket, f"time{self.serial}"] = cluster.pass_time()
 
     def apply(self, world, bucket):
         bucket.points[f"time{self.serial}"] = Point(bucket.objects(), is_snapshot=False)
@@ -280,22 +332,26 @@ class DeleteSnapshot(OnSnapshot):
 class Fork(Operation):
     weight = 0
     atomic = True
-    goals = ("done", "no allow", "of a snapshot", "with a quota")
+    goals = ("done", "no allow", "deny", "of a snapshot", "with a quota", "with a Deny")
 
     def choose(self, chance, world, bucket):
         self.name, self.snapshot = f"fork{self.serial}", chance.choice((None, *bucket.snapshots()))
         only_if(len(world.buckets) < BUCKETS_MAX and bucket.objects(self.snapshot))
-        only_if(not any("deny" in world.denials(self.user, "read history", self.bucket, one) for one in PREFIXES))
 
     def denials(self, world, bucket):
-        denials = world.denials(self.user, "admin list history read", self.bucket)
-        return denials | world.denials(self.user, "admin", self.name)
+        denials = world.denials(self.user, "admin list history", self.bucket)
+        denials |= world.denials(self.user, "admin create", self.name)
+        for key in KEYS:  # It needs the right to copy every key, whether or not that exists.
+            denials |= world.denials(self.user, "read history" if self.snapshot else "read", self.bucket, key)
+            denials |= world.denials(self.user, "write", self.name, key, bucket.owner)
+        return denials
 
     def guards(self, world, bucket):
         return {"quota"} if bucket.fork(self.name, self.snapshot).exceeds_quota(0, 0) else set()
 
     def effects(self, world, bucket):
-        return {self.snapshot and "of a snapshot", any(bucket.quota) and "with a quota"}
+        effects = {self.snapshot and "of a snapshot", any(bucket.quota) and "with a quota"}
+        return effects | {"with a Deny" for one in bucket.policy if not one.allows}
 
     def send(self, cluster, world, bucket):
         names = {"bucket": cluster.name(self.bucket), "fork": cluster.name(self.name)}
@@ -335,5 +391,5 @@ class Diff(Operation):
 
 OPERATIONS = (
     *(CreateBucket, RemoveBucket, SetVersioning, SetEncryption, DisableKey, SetQuota, SetUserPolicy, SetBucketPolicy),
-    *(List, NoteTime, Snapshot, LockSnapshot, DeleteSnapshot, Fork, Diff),
+    *(UndeleteBucket, List, NoteTime, Snapshot, LockSnapshot, DeleteSnapshot, Fork, Diff),
 )

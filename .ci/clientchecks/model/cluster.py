@@ -14,7 +14,16 @@ from urllib.parse import quote, urlencode, urlsplit
 from xml.etree import ElementTree
 
 from clientchecks.harness import Failed, require
-from clientchecks.model.reference import CUSTOMER_KEY, KMS_KEY, MEMBERS, ROOT
+from clientchecks.model.reference import (
+    CUSTOMER_KEY,
+    KEY_POLICY,
+    KMS_KEY,
+    MEMBERS,
+    READ_WRITE,
+    RESTRICTED,
+    ROOT,
+    TENANT,
+)
 from clientchecks.system import stores
 
 WAIT_SECONDS_MAX = 120
@@ -23,6 +32,7 @@ PROBER = "prober"
 STALLED, STALLED_BYTES = "stalled", 3_000_000
 # The actions of each of the reference's rights.
 ACTIONS = {
+    "create": ["s3:CreateBucket"],
     "list": ["s3:ListBucket", "s3:ListBucketVersions"],
     "read": ["s3:GetObject*"],
     "write": ["s3:PutObject", "s3:PutObject*Tagging", "s3:AbortMultipartUpload"],
@@ -163,11 +173,15 @@ class Cluster:
         eventually(self.find_console, Exception)
         self.s3(ROOT, "PUT", self.probe_bucket)
         self.change_key("create")
-        for user in (*MEMBERS, PROBER):
+        for user in (*MEMBERS, TENANT, READ_WRITE, PROBER):
             name, secret = self.keys(user)
-            self.post("users/create", name=name)
+            self.post("users/create", name=name, tenant=user == TENANT)
             self.post("access-keys/create", name=name, accessKey=name, secret=secret)
             self.arns[user] = self.get("users/show", name=name)["arn"]
+        self.post("users/policies/attach", name=self.keys(READ_WRITE)[0], policy="read-write")
+        key, secret = self.keys(RESTRICTED)
+        policy = self.document(KEY_POLICY, 0)
+        self.post("access-keys/create", name=self.keys(MEMBERS[0])[0], accessKey=key, secret=secret, policy=policy)
         self.await_service()
 
     def change_key(self, verb, **more):
@@ -199,6 +213,12 @@ class Cluster:
 
     def version_id(self, bucket, version):
         return "null" if version.null else self.version_ids[bucket, version.number]
+
+    def pass_time(self):
+        """Returns a time that precedes all later changes, and no earlier one."""
+        now_ms = self.get("history/window")["nowMs"]
+        eventually(lambda: require(self.get("history/window")["nowMs"] > now_ms, "the clock stands still"))
+        return now_ms
 
     def point(self, bucket, name):
         """Returns a point as the admin API takes it."""
@@ -239,7 +259,7 @@ class Cluster:
                 "Effect": "Allow" if one.allows else "Deny",
                 "Action": [action for right in one.rights for action in ACTIONS[right]],
                 "Resource": [f"{arn}/{one.prefix}*"] + ([] if one.prefix or bucket else [arn]),
-            } | ({"Principal": {"AWS": self.arns[one.user]}} if bucket else {})
+            } | ({"Principal": {"AWS": self.arns.get(one.user, one.user)}} if bucket else {})
 
         marker = {
             "Effect": "Allow",

@@ -9,7 +9,7 @@ from clientchecks.model.buckets import BUCKETS_MAX, create_bucket
 from clientchecks.model.cluster import eventually, xml
 from clientchecks.model.objects import TAGS, new_version, upload
 from clientchecks.model.operation import Operation, only_if, pick
-from clientchecks.model.reference import CUSTOMER_KEY, KEYS, PREFIXES, ROOT, Bucket
+from clientchecks.model.reference import CUSTOMER_KEY, KEYS, PREFIXES, READ_WRITE, ROOT, TENANT, Bucket
 
 RATE_MIN = 256 << 10
 
@@ -86,6 +86,36 @@ class Restore(Job):
                 bucket.add(key, bucket.restored(key, past[key]))
             else:
                 bucket.delete(key)
+
+
+class Undelete(Operation):
+    """Brings back a deleted key. For that, `read-write` needs no right to the history."""
+
+    goals = ("done", "marker", f"by {READ_WRITE}")
+
+    def choose(self, chance, world, bucket):
+        self.key = pick(chance, bucket.deleted)
+        only_if(self.user in (ROOT, TENANT, READ_WRITE))
+
+    def denials(self, world, bucket):
+        return world.denials(self.user, "list", self.bucket)
+
+    def is_skipped(self, world, bucket):
+        denials = world.denials(self.user, "read write", self.bucket, self.key)
+        return bool(denials) or bucket.exceeds_quota(bucket.deleted[self.key].size)
+
+    def effects(self, world, bucket):
+        return set() if self.is_skipped(world, bucket) else {f"by {self.user}", bucket.versioning and "marker"}
+
+    def send(self, cluster, world, bucket):
+        started = cluster.post("history/undelete", self.user, bucket=cluster.name(self.bucket), key=self.key)
+        result, skipped = cluster.finish(started["job"], self.user), int(self.is_skipped(world, bucket))
+        same(f"the undelete {result}", (result["changed"], result["skipped"]), (1 - skipped, skipped))
+
+    def apply(self, world, bucket):
+        bucket.restored_into = True
+        if not self.is_skipped(world, bucket):
+            bucket.add(self.key, bucket.deleted[self.key].portable())
 
 
 class Expire(Job):
@@ -226,6 +256,7 @@ class Migrate(Job):
     def apply(self, world, bucket):
         world.buckets[self.bucket] = self.source()
         world.buckets[self.bucket].add(self.LATE_KEY, self.late)
+        world.buckets[self.bucket].deleted.clear()  # Those deletions happened in MinIO.
 
 
 class Replicate(Operation):
@@ -281,4 +312,4 @@ class EndReplication(Operation):
         bucket.replica = ""
 
 
-OPERATIONS = (Restore, Expire, Migrate, Replicate, EndReplication)
+OPERATIONS = (Restore, Undelete, Expire, Migrate, Replicate, EndReplication)

@@ -7,7 +7,7 @@ from clientchecks.model import audit
 from clientchecks.model.audit import same
 from clientchecks.model.cluster import Refused, outcome, parse, xml
 from clientchecks.model.operation import Operation, only_if, pick
-from clientchecks.model.reference import CUSTOMER_KEY, KEYS, KMS_KEY, ROOT, Version
+from clientchecks.model.reference import CUSTOMER_KEY, KEYS, KMS_KEY, READ_WRITE, ROOT, Version
 
 # Inline, packed and streamed objects are stored in different ways.
 SIZES = (0, 10, 200, 3000, 3000, 40_000, 40_000, 1_100_000)
@@ -128,7 +128,7 @@ class Copy(Put):
 
 class Get(Operation):
     weight = 6
-    goals = ("done", "no allow", "deny", "missing", "customer key", "past")
+    goals = ("done", "no allow", "deny", "missing", "customer key", "past", f"isolated from {READ_WRITE}")
 
     def choose(self, chance, world, bucket):
         self.point = chance.choice((None, None, *bucket.points))
@@ -148,6 +148,11 @@ class Get(Operation):
     def effects(self, world, bucket):
         return {self.point and "past"}
 
+    def reached(self, world):
+        if self.user == READ_WRITE and self.refusals(world) == {"other account"}:
+            return {f"Get: isolated from {READ_WRITE}"}
+        return super().reached(world)
+
     def send(self, cluster, world, bucket):
         where, query = cluster.locate(self.bucket, self.point)
         version = bucket.objects(self.point).get(self.key)
@@ -163,7 +168,7 @@ class Get(Operation):
 class Delete(Operation):
     weight = 4
     atomic = True
-    goals = ("done", "no allow", "deny", "marker")
+    goals = ("done", "no allow", "deny", "root is denied", "key policy", "marker")
 
     def choose(self, chance, world, bucket):
         self.key = pick(chance, bucket.objects())
@@ -291,7 +296,8 @@ class Purge(Operation):
         self.bypass = bucket.locking and chance.random() < 0.5
 
     def denials(self, world, bucket):
-        return world.denials(self.user, "admin bypass" if self.bypass else "admin", self.bucket, self.key)
+        denials = world.denials(self.user, "admin bypass" if self.bypass else "admin", self.bucket, self.key)
+        return denials | (world.denials(self.user, "delete erase", self.bucket, self.key) & {"deny", "root is denied"})
 
     def guards(self, world, bucket):
         return bucket.purge_guards(self.key, self.bypass)

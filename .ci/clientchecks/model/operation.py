@@ -1,6 +1,6 @@
 """What all operations share."""
 
-from clientchecks.model.reference import MEMBERS, ROOT
+from clientchecks.model.reference import MEMBERS, ROOT, USERS
 
 DENIED = {"AccessDenied", 403}
 LOCKED = {"AccessDenied", 409}
@@ -8,6 +8,9 @@ LOCKED = {"AccessDenied", 409}
 REFUSALS = {
     "no allow": DENIED,
     "deny": DENIED,
+    "root is denied": DENIED,
+    "other account": DENIED,
+    "key policy": DENIED,
     "hold": LOCKED,
     "governance": LOCKED,
     "compliance": LOCKED,
@@ -52,7 +55,7 @@ class Operation:
 
     def __init__(self, chance, world, serial):
         self.serial = serial
-        self.user = chance.choice((ROOT, ROOT, *MEMBERS)) if self.by_members else ROOT
+        self.user = chance.choice((ROOT, ROOT, ROOT, *MEMBERS, *USERS)) if self.by_members else ROOT
         self.bucket = chance.choice(list(world.buckets) or [None])
         self.choose(chance, world, world.buckets.get(self.bucket))
 

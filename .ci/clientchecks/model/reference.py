@@ -6,7 +6,10 @@ import random
 from dataclasses import dataclass, field, replace
 
 ROOT = "root"
-MEMBERS = ("ann", "bob", "eve")
+MEMBERS = ("ann", "bob", "eve")  # Their policies change.
+TENANT, READ_WRITE, RESTRICTED = "tenant", "read-write", "restricted"  # The last is a key of the first member.
+USERS = (*MEMBERS, TENANT, READ_WRITE, RESTRICTED)
+EVERYONE = "*"
 KEYS = ("a/1", "a/2", "a/3 +ü", "b/1", "b/2", "c")
 PREFIXES = ("", "a/", "b/")
 S3_KEY, KMS_KEY, CUSTOMER_KEY = "AES256", "aws:kms", "customer"
@@ -78,7 +81,14 @@ class Statement:
 
     def covers(self, user, right, bucket, key):
         in_prefix = not self.prefix or (key or "").startswith(self.prefix)
-        return self.user == user and right in self.rights and self.bucket in ("", bucket) and in_prefix
+        return self.user in (user, EVERYONE) and right in self.rights and self.bucket in ("", bucket) and in_prefix
+
+
+READ_WRITE_POLICY = (Statement(True, READ_WRITE, ("list", "read", "write", "delete", "erase", "create")),)
+KEY_POLICY = (
+    Statement(True, RESTRICTED, ("list", "read")),
+    Statement(True, RESTRICTED, ("write", "delete"), prefix="a/"),
+)
 
 
 @dataclass
@@ -87,11 +97,13 @@ class Bucket:
     family: str  # the bucket from which it descends by forks, or itself
     versioning: str = ""
     locking: bool = False
+    owner: str = ROOT
     encryption: str = S3_KEY
     quota: tuple = (0, 0)  # bytes and objects
     policy: tuple = ()
     keys: dict = field(default_factory=dict)  # the versions of each key, oldest first
     points: dict = field(default_factory=dict)
+    deleted: dict = field(default_factory=dict)  # the last object of each key whose latest change was its deletion
     source: str = ""
     permanent: bool = False  # whether the plan must not delete it
     restored_into: bool = False
@@ -100,7 +112,7 @@ class Bucket:
 
     def copy(self):
         points = {n: replace(p, objects=dict(p.objects), purged=set(p.purged)) for n, p in self.points.items()}
-        return replace(self, keys=dict(self.keys), points=points)
+        return replace(self, keys=dict(self.keys), points=points, deleted=dict(self.deleted))
 
     def versions(self, key):
         return self.keys.get(key, [])
@@ -119,24 +131,30 @@ class Bucket:
     def snapshots(self):
         return {name: point for name, point in self.points.items() if point.is_snapshot}
 
+    def store(self, key, versions):
+        self.keys[key] = versions
+        self.deleted.pop(key, None)
+
     def add(self, key, version):
         """Without versioning enabled, the new version replaces the null version."""
         self.version_count += 1
         null = self.versioning != "Enabled"
         kept = [one for one in self.versions(key) if not (null and one.null)]
-        self.keys[key] = [*kept, replace(version, number=self.version_count, null=null)]
+        self.store(key, [*kept, replace(version, number=self.version_count, null=null)])
 
     def delete(self, key):
+        last = self.current(key)
         if self.versioning:
             self.add(key, Version())
         else:
-            self.keys[key] = []
+            self.store(key, [])
+        self.deleted[key] = last
 
     def remove(self, key, number):
-        self.keys[key] = [one for one in self.versions(key) if one.number != number]
+        self.store(key, [one for one in self.versions(key) if one.number != number])
 
     def change(self, key, number, **attributes):
-        self.keys[key] = [replace(one, **attributes) if one.number == number else one for one in self.keys[key]]
+        self.store(key, [replace(one, **attributes) if one.number == number else one for one in self.keys[key]])
 
     def live(self):
         return [one for versions in self.keys.values() for one in versions if one.upload]
@@ -156,7 +174,8 @@ class Bucket:
         return any(0 < limit < used + more for limit, used, more in zip(self.quota, self.usage(), (size, count)))
 
     def fork(self, name, snapshot):
-        fork = Bucket(name, self.family, encryption=self.encryption, quota=self.quota, source=self.name)
+        fork = Bucket(name, self.family, owner=self.owner, encryption=self.encryption, quota=self.quota)
+        fork.source, fork.policy = self.name, tuple(replace(one, bucket=name) for one in self.policy if not one.allows)
         for key, version in self.objects(snapshot).items():
             fork.add(key, version.portable())
         return fork
@@ -166,7 +185,7 @@ class Bucket:
         return guards | {"snapshot lock" for point in self.points.values() if point.locked and key in point.objects}
 
     def purge(self, key):
-        self.keys[key] = [one for one in self.versions(key) if not one.upload]
+        self.store(key, [one for one in self.versions(key) if not one.upload])
         for point in self.points.values():
             if point.objects.pop(key, None) or not point.is_snapshot:
                 point.purged.add(key)
@@ -182,7 +201,7 @@ class Bucket:
             if self.current(key) and tag in ("", self.current(key).tag):
                 self.delete(key)
             if not tag and len(self.versions(key)) == 1:  # a delete marker that hides nothing
-                self.keys[key] = []
+                self.store(key, [])
 
     def differences(self, point):
         """Returns the past and the current object of each key that a restore would change."""
@@ -210,23 +229,33 @@ class Bucket:
 @dataclass
 class World:
     buckets: dict = field(default_factory=dict)
-    policies: dict = field(default_factory=dict)  # the statements of each user
+    policies: dict = field(default_factory=lambda: {READ_WRITE: READ_WRITE_POLICY})  # the statements of each user
 
     def copy(self):
         return World({name: bucket.copy() for name, bucket in self.buckets.items()}, dict(self.policies))
 
-    def denials(self, user, rights, bucket, key=None):
-        """Returns the guards that withhold any of the rights, which are separated by spaces."""
-        if user == ROOT:
-            return set()
-        statements = self.policies.get(user, ()) + (self.buckets[bucket].policy if bucket in self.buckets else ())
+    def denials(self, user, rights, bucket, key=None, owner=ROOT):
+        """Returns the guards that withhold any of the rights, which are separated by spaces.
+
+        `owner` is that of a bucket that does not exist yet.
+        """
+        if user == RESTRICTED:
+            allowed = all(any(one.covers(user, right, bucket, key) for one in KEY_POLICY) for right in rights.split())
+            return self.denials(MEMBERS[0], rights, bucket, key, owner) | (set() if allowed else {"key policy"})
+        statements = self.policies.get(user, ())
+        if bucket in self.buckets:
+            statements, owner = statements + self.buckets[bucket].policy, self.buckets[bucket].owner
         guards = set()
         for right in rights.split():
-            effects = {one.allows for one in statements if one.covers(user, right, bucket, key)}
-            if True not in effects:
+            matches = [one for one in statements if one.covers(user, right, bucket, key)]
+            allows = [one for one in matches if one.allows]
+            is_owner = user == ROOT or (user == owner and right != "admin")
+            if len(allows) < len(matches):
+                guards.add("root is denied" if user == ROOT else "deny")
+            if not is_owner and not allows:
                 guards.add("no allow")
-            elif False in effects:
-                guards.add("deny")
+            elif not is_owner and owner != ROOT and not any(one.bucket for one in allows):
+                guards.add("other account")
         return guards
 
     def restore_guards(self, user, bucket, point, key):
