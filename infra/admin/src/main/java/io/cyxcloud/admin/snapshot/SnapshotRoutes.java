@@ -80,6 +80,7 @@ public final class SnapshotRoutes {
         if (request.lockedUntilMs() != 0) {
             clones().lock(bucket, id, request.lockedUntilMs());
         }
+        collector().releaseAttempts(bucket, request.name());
         return new SnapshotApi.Created(
                 new SnapshotAlias(request.bucket(), request.name()).toString());
     }
@@ -106,9 +107,8 @@ public final class SnapshotRoutes {
         if (RestorePlan.needs(cluster.metadata(), request.bucket(), snapshot.id())) {
             throw AdminException.conflict("the snapshot is being restored; cancel that first");
         }
-        Clones clones = clones();
-        clones.drop(snapshot.source(), snapshot.id());
-        new CloneCollector(clones, clones::hasBucket).release(snapshot);
+        clones().drop(snapshot.source(), snapshot.id());
+        collector().release(snapshot);
         return None.VALUE;
     }
 
@@ -229,6 +229,10 @@ public final class SnapshotRoutes {
 
     private Clones clones() throws IOException, InterruptedException {
         return new Clones(cluster.metadata());
+    }
+
+    private CloneCollector collector() throws IOException, InterruptedException {
+        return new CloneCollector(clones(), clones()::hasBucket);
     }
 
     private BucketRow detached(String bucket) throws IOException, InterruptedException {

@@ -75,6 +75,20 @@ public record CloneCollector(Clones clones, Predicate<Clone> hasBucket) {
         }
     }
 
+    /**
+     * Releases the interrupted attempts at a snapshot that now exists. They cannot be confirmed,
+     * but would count against quotas and keep the bucket from being deleted until abandoned.
+     */
+    public void releaseAttempts(BucketId source, String name) {
+        for (CloneStatus status : clones.in(0, source, name)) {
+            Clone attempt = status.of();
+            if (attempt.id().isSnapshot() && attempt.state() != CloneState.READY) {
+                clones.drop(source, attempt.id(), CloneStep.ABORT);
+                release(attempt);
+            }
+        }
+    }
+
     /** Returns whether work remains. */
     private boolean sweep(int partition, Clone clone) {
         for (int step = 0; step < STEPS_PER_PASS_MAX; step++) {
