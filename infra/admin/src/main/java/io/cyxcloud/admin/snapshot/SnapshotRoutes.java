@@ -22,6 +22,7 @@ import io.cyxcloud.jobs.snapshot.SnapshotSchedule;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.identity.UserCredentials;
@@ -79,6 +80,7 @@ public final class SnapshotRoutes {
         if (request.lockedUntilMs() != 0) {
             clones().lock(bucket, id, request.lockedUntilMs());
         }
+        collector().releaseAttempts(bucket, request.name());
         return new SnapshotApi.Created(
                 new SnapshotAlias(request.bucket(), request.name()).toString());
     }
@@ -106,6 +108,7 @@ public final class SnapshotRoutes {
             throw AdminException.conflict("the snapshot is being restored; cancel that first");
         }
         clones().drop(snapshot.source(), snapshot.id());
+        collector().release(snapshot);
         return None.VALUE;
     }
 
@@ -230,6 +233,10 @@ public final class SnapshotRoutes {
 
     private Clones clones() throws IOException, InterruptedException {
         return new Clones(cluster.metadata());
+    }
+
+    private CloneCollector collector() throws IOException, InterruptedException {
+        return new CloneCollector(clones(), clones()::hasBucket);
     }
 
     private BucketRow detached(String bucket) throws IOException, InterruptedException {

@@ -63,6 +63,32 @@ public record CloneCollector(Clones clones, Predicate<Clone> hasBucket) {
         return new Pass(snapshotCount, forkCount, hasMore);
     }
 
+    /**
+     * Does one pass's work for a clone that was just dropped, so that usage and quotas need not
+     * wait for the next pass.
+     */
+    public void release(Clone dropped) {
+        for (int partition : clones.partitions().reversed()) {
+            if (sweep(partition, dropped)) {
+                return;
+            }
+        }
+    }
+
+    /**
+     * Releases the interrupted attempts at a snapshot that now exists. They cannot be confirmed,
+     * but would count against quotas and keep the bucket from being deleted until abandoned.
+     */
+    public void releaseAttempts(BucketId source, String name) {
+        for (CloneStatus status : clones.in(0, source, name)) {
+            Clone attempt = status.of();
+            if (attempt.id().isSnapshot() && attempt.state() != CloneState.READY) {
+                clones.drop(source, attempt.id(), CloneStep.ABORT);
+                release(attempt);
+            }
+        }
+    }
+
     /** Returns whether work remains. */
     private boolean sweep(int partition, Clone clone) {
         for (int step = 0; step < STEPS_PER_PASS_MAX; step++) {
