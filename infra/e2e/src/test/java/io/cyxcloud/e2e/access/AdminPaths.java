@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.bucket.BucketApi;
 import io.cyxcloud.admin.history.HistoryApi;
+import io.cyxcloud.admin.history.UndeleteApi;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.admin.migration.MigrationApi;
 import io.cyxcloud.admin.object.ObjectApi;
@@ -144,6 +145,15 @@ final class AdminPaths {
                                 (b, k) -> restore(b, k, SNAPSHOT, false))
                         .from(Start.ADDED),
                 path(
+                        "listDeletedKeys",
+                        list,
+                        POLICIES,
+                        call(UndeleteApi.KEYS, (_, k) -> Map.of("prefix", k))),
+                path("undelete-read", get, with(READS, QUOTA), AdminPaths::undelete)
+                        .from(Start.DELETED),
+                path("undelete-write", Action.PUT_OBJECT, WRITES, AdminPaths::undelete)
+                        .from(Start.DELETED),
+                path(
                         "forkBucket",
                         get,
                         with(READS, QUOTA),
@@ -214,6 +224,22 @@ final class AdminPaths {
                                 Map.of("key", key, "to", to, "dryRun", dryRun)),
                         HistoryApi.RestoreResult.class,
                         _ -> {});
+        requireChanged(result, key);
+    }
+
+    private static void undelete(GuardedBucket bucket, String key)
+            throws IOException, InterruptedException {
+        var request = request(UndeleteApi.UNDELETE, bucket, Map.of("key", key));
+        JobApi.Job job = bucket.admin.call(UndeleteApi.UNDELETE, request).job();
+        requireChanged(
+                AdminJobs.result(
+                        AdminJobs.requireFinished(AdminJobs.follow(bucket.admin, job, _ -> {})),
+                        HistoryApi.RestoreResult.class),
+                key);
+    }
+
+    private static void requireChanged(HistoryApi.RestoreResult result, String key)
+            throws IOException {
         assertThat(result.changed() + result.skipped()).as(key).isOne();
         if (result.skipped() > 0) {
             throw new IOException(result.firstSkipped().getFirst().detail());

@@ -51,7 +51,7 @@ class GuardsIT {
             OWNERSHIP_CONTROLS BUCKET_POLICY GET_BUCKET_POLICY_STATUS BUCKET_WEBSITE
             GET_BUCKET_SETTING PUT_BUCKET_SETTING setBucketQuota validatePolicy listPolicyTemplates
             checkAccess createSnapshot lockSnapshot listSnapshots scheduleSnapshots
-            removeReplicationTarget
+            removeReplicationTarget getHistoryWindow
             """;
 
     /**
