@@ -45,7 +45,9 @@ final class RestoreReport {
 
     void print(JobApi.Output output) {
         output.lines().forEach(line -> step(AdminJobs.parse(line, RestoreStep.class)));
-        keysScanned(output.job().done());
+        if (!output.job().state().hasEnded()) {
+            keysScanned(output.job().done());
+        }
     }
 
     void step(RestoreStep step) {

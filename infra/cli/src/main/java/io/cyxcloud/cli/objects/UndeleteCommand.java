@@ -140,16 +140,14 @@ public final class UndeleteCommand implements Callable<Integer> {
         report.printSummary(result);
         boolean isBucket = request.key() == null && request.prefix() == null;
         boolean foundNothing = result.changed() + result.skipped() == 0;
-        Terminal.note(
-                spec,
-                "deletions before %s %s not undone"
-                        .formatted(
-                                Instant.ofEpochMilli(started.sinceMs()), dryRun ? "are" : "were"));
+        Instant start = Instant.ofEpochMilli(started.sinceMs());
         if (!isBucket && foundNothing) {
             throw new OperatorException(
-                    "nothing to undelete: no such key is deleted since then"
-                            + (request.key() == null ? "" : ". End a prefix with '/'"));
+                    "nothing to undelete: no such key is deleted since %s.%s Earlier deletions are beyond --since or the history window, or precede the last change of your access; an administrator can undo the last kind"
+                            .formatted(
+                                    start, request.key() == null ? "" : " End a prefix with '/'."));
         }
+        Terminal.note(spec, "this covers the deletions since " + start);
         boolean leavesKeys = isBucket && reportRemaining(client, request.bucket(), started);
         boolean isPartial = started.isPartial() || (isBucket && reportOvertaken(client, started));
         return result.skipped() > 0 || isPartial || (foundNothing && leavesKeys) ? 1 : 0;

@@ -94,6 +94,22 @@ class UndeleteIT {
     }
 
     @Test
+    void aRemovalThatCannotSucceedDeletesNothing() {
+        objects.put("kept", 100);
+        run(0, "bucket", "snapshot", "create", bucket, "one");
+        assertThat(run(1, "rb", "--force", location)).contains("has snapshots");
+        run(0, "bucket", "snapshot", "delete", bucket, "one", "--yes");
+        String deny =
+                "{\"Statement\":{\"Effect\":\"Deny\",\"Principal\":\"*\",\"Action\":\"s3:DeleteObject\",\"Resource\":\"arn:aws:s3:::%s/*\"}}";
+        s3.putBucketPolicy(b -> b.bucket(bucket).policy(deny.formatted(bucket))).join();
+
+        assertThat(run(1, "rb", "--force", location)).contains("could not be deleted", "undelete");
+
+        assertThat(objects.keys()).containsExactly("kept");
+        s3.deleteBucketPolicy(b -> b.bucket(bucket)).join();
+    }
+
+    @Test
     void readWriteUserUndoesOnlyDeletionsSinceItHasAccess() throws Exception {
         objects.put("docs/earlier", 100);
         objects.delete("docs/earlier");

@@ -2,7 +2,10 @@ package io.cyxcloud.tools.transfer;
 
 import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
 import io.cyxcloud.jobs.copy.core.ListingPage;
+import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.s3.bucket.DeleteBucket;
 import io.cyxcloud.s3.protocol.core.XmlChildren;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
@@ -35,15 +38,36 @@ public final class BucketContents {
     }
 
     /**
-     * Deletes all versions, delete markers and incomplete uploads. Returns the number of versions
-     * and markers.
+     * Deletes the bucket with all versions, delete markers and incomplete uploads. It deletes none
+     * of them if the bucket could not be deleted afterwards, as far as the store tells that.
+     *
+     * @param onEmptying called before the first version is deleted
+     * @return the number of versions and markers
      */
-    public long empty() {
+    public long deleteAll(Runnable onEmptying) {
+        try {
+            deleteBucket();
+            return 0;
+        } catch (OperatorException e) {
+            if (!(e.getCause() instanceof RejectedRequestException rejected
+                            && rejected.code().equals("BucketNotEmpty"))
+                    || String.valueOf(e.getMessage()).contains(DeleteBucket.HAS_SNAPSHOTS)) {
+                throw e;
+            }
+        }
+        onEmptying.run();
+        long deleted = empty();
+        deleteBucket();
+        return deleted;
+    }
+
+    private long empty() {
         long deleted = 0;
         // Each round lists from the start, because a marker that names a deleted version may be
         // invalid.
         for (List<ListedKeyVersion> all = firstVersions(); !all.isEmpty(); all = firstVersions()) {
-            endpoint.deleteVersions(bucket, all);
+            // With a version id, a Deny of s3:DeleteObject would not apply.
+            endpoint.deleteVersions(bucket, all, mayHaveVersioning());
             deleted += all.size();
         }
         XmlElement page;
@@ -62,6 +86,17 @@ public final class BucketContents {
     /** Deletes the bucket, which must be empty. */
     public void deleteBucket() {
         endpoint.call(S3Request.of("DELETE", bucket, ""), "");
+    }
+
+    private boolean mayHaveVersioning() {
+        try {
+            return !endpoint.request(_ -> endpoint.bucket(bucket).versioning()).isEmpty();
+        } catch (OperatorException e) {
+            if (RejectedRequestException.statusOf(e) != 403) {
+                throw e;
+            }
+            return true;
+        }
     }
 
     private List<ListedKeyVersion> firstVersions() {

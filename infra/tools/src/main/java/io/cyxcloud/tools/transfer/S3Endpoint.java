@@ -229,14 +229,15 @@ public final class S3Endpoint implements AutoCloseable {
                 bucket,
                 keys.stream()
                         .map(key -> new ListedKeyVersion(key, null, false, true, "", 0, 0))
-                        .toList());
+                        .toList(),
+                false);
     }
 
-    void deleteVersions(String bucket, List<ListedKeyVersion> all) {
+    void deleteVersions(String bucket, List<ListedKeyVersion> all, boolean byIds) {
         XmlWriter xml = XmlWriter.document("Delete").text("Quiet", true);
         for (ListedKeyVersion version : all) {
             xml.open("Object").text("Key", version.key());
-            if (version.id() != null) {
+            if (byIds && version.id() != null) {
                 xml.text("VersionId", version.id());
             }
             xml.close();

@@ -77,8 +77,12 @@ final class SourceDeletion {
     private void requireAcceptance(Remote object) {
         if (!acceptsLoss) {
             throw new OperatorException(
-                    "mv could destroy a concurrent change of %s, because the store is not known to keep its versions. Enable versioning there, or stop all writers and use --accept-loss"
-                            .formatted(object));
+                    "mv could destroy a concurrent change of %s, because the store is not known to keep its versions. %s all writers and use --accept-loss"
+                            .formatted(
+                                    object,
+                                    isVersioned(object)
+                                            ? "MinIO keeps none for a key that ends in '/', and listing them needs s3:ListBucketVersions. Stop"
+                                            : "Enable versioning there, or stop"));
         }
     }
 

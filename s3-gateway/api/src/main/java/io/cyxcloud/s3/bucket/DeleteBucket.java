@@ -24,18 +24,20 @@ import io.cyxcloud.s3.request.S3ErrorMapper;
  * uploads do not prevent deletion; they are aborted.
  */
 public final class DeleteBucket implements OperationHandler {
+    /** The message of BucketNotEmpty if deleting the objects would not help. */
+    public static final String HAS_SNAPSHOTS = "The bucket has snapshots. Delete them first.";
+
     @Override
     public Reply handle(S3Call call) {
         BucketRow row = call.bucketRow();
         Backend backend = call.backend();
         BucketReply reply = backend.metadata().deleteBucket(row.name());
+        if (isNotEmpty(reply)
+                && new Clones(backend.metadata())
+                        .of(row.bucket()).stream().anyMatch(one -> one.id().isSnapshot())) {
+            throw S3Error.BUCKET_NOT_EMPTY.failure(HAS_SNAPSHOTS).with("BucketName", row.name());
+        }
         if (isNotEmpty(reply) && !hasVersions(backend, row.bucket())) {
-            if (new Clones(backend.metadata())
-                    .of(row.bucket()).stream().anyMatch(one -> one.id().isSnapshot())) {
-                throw S3Error.BUCKET_NOT_EMPTY
-                        .failure("The bucket has snapshots. Delete them first.")
-                        .with("BucketName", row.name());
-            }
             abortUploads(call, row.bucket());
             reply = backend.metadata().deleteBucket(row.name());
         }
