@@ -64,7 +64,8 @@ final class KeyCommands {
                             c.version(),
                             c.requestedBy(),
                             c.bypassGovernance(),
-                            origin);
+                            origin,
+                            c.deletedRelatives());
             case TagObject c ->
                     new TagObject(id, bucket, key, c.version(), c.tags(), c.atMs(), origin);
             case PutAnnotation c ->

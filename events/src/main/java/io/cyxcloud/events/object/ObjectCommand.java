@@ -167,6 +167,7 @@ public sealed interface ObjectCommand {
      *     under the key
      * @param requestedBy the requester, for auditing
      * @param bypassGovernance whether to bypass a governance-mode retention
+     * @param deletedRelatives the deleted forks and sources in which the requester may purge the key
      */
     record PurgeObject(
             CommandId commandId,
@@ -175,8 +176,25 @@ public sealed interface ObjectCommand {
             @Nullable VersionName version,
             String requestedBy,
             boolean bypassGovernance,
-            RequestOrigin origin)
-            implements ForVersion {}
+            RequestOrigin origin,
+            List<BucketId> deletedRelatives)
+            implements ForVersion {
+        public PurgeObject {
+            deletedRelatives = List.copyOf(deletedRelatives);
+        }
+
+        /** Creates a command that reaches no deleted relative. */
+        public PurgeObject(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                @Nullable VersionName version,
+                String requestedBy,
+                boolean bypassGovernance,
+                RequestOrigin origin) {
+            this(commandId, bucket, key, version, requestedBy, bypassGovernance, origin, List.of());
+        }
+    }
 
     /**
      * Replaces the tags of a version.

@@ -103,7 +103,8 @@ public final class Accounts {
     /** Writes an object of one byte. */
     public ObjectRow put(BucketRow bucket, String key, Map<String, String> tags) {
         UUID id = UUID.randomUUID();
-        var dataKey = new WrappedKey("k", Bytes.EMPTY, Bytes.copyOf(new byte[8]));
+        var noncePrefix = Bytes.ofHex("%016x".formatted(id.getMostSignificantBits()));
+        var dataKey = new WrappedKey("k", Bytes.EMPTY, noncePrefix);
         var version =
                 new ObjectVersion(
                         new ObjectIdentity(new VersionId(id), 1),

@@ -24,8 +24,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param copies sorted by the purged object
  * @param relatives the buckets that may have the object because of a fork or a replication
+ * @param deletedHolders the deleted forks and sources that still have the key in their history
+ * @param alsoPurged the deleted forks and sources from which the purge removed the key
  */
-public record CopyReport(List<Copy> copies, List<String> relatives) {
+public record CopyReport(
+        List<Copy> copies,
+        List<String> relatives,
+        List<String> deletedHolders,
+        List<String> alsoPurged) {
     private static final int LINES_MAX = 20;
 
     /**
@@ -58,14 +64,24 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
                                                 : Instant.ofEpochMilli(one.untilMs()).toString()))
                         .sorted(Comparator.comparing(Copy::purged).thenComparing(Copy::copy))
                         .toList(),
+                List.of(),
+                List.of(),
                 List.of());
     }
 
-    /** Returns the copies of one purged key. */
-    public CopyReport ofPurged(String bucket, String key) {
+    /** Returns this report with the copies that a later one has for a purged key. */
+    public CopyReport withCopiesOf(CopyReport later, String bucket, String key) {
         return new CopyReport(
-                copies.stream().filter(one -> one.purged().equals(bucket + "/" + key)).toList(),
-                List.of());
+                later.copies.stream()
+                        .filter(one -> one.purged().equals(bucket + "/" + key))
+                        .toList(),
+                relatives,
+                deletedHolders,
+                alsoPurged);
+    }
+
+    CopyReport withDeleted(List<String> holders, List<String> purged) {
+        return new CopyReport(copies, relatives, holders, purged);
     }
 
     /** Returns this report without the names of copies in other buckets. */
@@ -80,7 +96,13 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
                                                 "an object in another bucket",
                                                 one.historyUntil()))
                         .toList(),
-                relatives.isEmpty() ? relatives : List.of("another bucket"));
+                unnamed(relatives),
+                unnamed(deletedHolders),
+                alsoPurged);
+    }
+
+    private static List<String> unnamed(List<String> buckets) {
+        return buckets.isEmpty() ? buckets : List.of("another bucket");
     }
 
     /**
@@ -105,10 +127,12 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
                                         .map(ReplicationTarget::of)
                                         .map(one -> one.endpoint() + "/" + one.bucket())
                                         .stream())
-                        .toList());
+                        .toList(),
+                deletedHolders,
+                alsoPurged);
     }
 
-    /** Returns the lines to print; none if there are no copies. */
+    /** Returns the lines to print; none if no other object or bucket is concerned. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         for (Copy one : copies.subList(0, Math.min(LINES_MAX, copies.size()))) {
@@ -128,6 +152,12 @@ public record CopyReport(List<Copy> copies, List<String> relatives) {
                 lines.add(
                         "%s is related by a fork or a replication; purge the key there too"
                                 .formatted(name)));
+        deletedHolders.forEach(name ->
+                lines.add(
+                        "%s is a deleted fork or source that still has the key; purge it there too"
+                                .formatted(name)));
+        alsoPurged.forEach(name ->
+                lines.add("also purged the key in %s, a deleted fork or source".formatted(name)));
         return lines;
     }
 

@@ -82,6 +82,15 @@ public final class PurgeRoutes {
         BucketRow bucket = permissions.bucket();
         Migration.requireDetached(cluster.metadata(), bucket.name());
         String by = caller.requester(request.by());
+        List<S3Permissions> reached = new ArrayList<>(List.of(permissions));
+        for (DeletedBucket one : earlier(caller, bucket, deleted)) {
+            reached.add(S3Permissions.ofDeleted(cluster, caller, one));
+        }
+        List<S3Permissions> related = new ArrayList<>();
+        for (DeletedBucket one : DeletedRelatives.find(cluster.metadata(), reached)) {
+            related.add(S3Permissions.ofDeleted(cluster, caller, one));
+        }
+        var relatives = new DeletedRelatives(cluster.metadata(), related, request.key());
         PurgeObject command =
                 new PurgeObject(
                         new CommandId(UUID.randomUUID()),
@@ -90,11 +99,8 @@ public final class PurgeRoutes {
                         version,
                         by,
                         request.bypassGovernance(),
-                        caller.requestOrigin(bucket.name()));
-        List<S3Permissions> reached = new ArrayList<>(List.of(permissions));
-        for (DeletedBucket one : earlier(caller, bucket, deleted)) {
-            reached.add(S3Permissions.ofDeleted(cluster, caller, one));
-        }
+                        caller.requestOrigin(bucket.name()),
+                        relatives.purgeableBy(caller));
         execute(cluster.metadata(), command, reached, one -> authorize(caller, one, request));
         if (request.purgeNow()) {
             progress().append(new PurgeRequested(by));
@@ -102,7 +108,8 @@ public final class PurgeRoutes {
         CopyReport copies =
                 progress()
                         .copies(new ObjectName(bucket.bucket(), request.key()))
-                        .withRelatives(cluster.metadata(), bucket);
+                        .withRelatives(cluster.metadata(), bucket)
+                        .withDeleted(relatives.holders(), relatives.purged());
         return caller.isAllowed(PurgeApi.COPIES.action(), "*")
                 ? copies
                 : copies.limitedTo(bucket.name());
@@ -211,7 +218,7 @@ public final class PurgeRoutes {
 
     private static String advice(ObjectRejected rejected) {
         return isUnknown(rejected)
-                ? ". If it has left the history window, 'cyxcloud purges --now --wait' removes what remains"
+                ? ". If it has left the history window, 'cyxcloud purges --now --wait' removes what remains. If a deleted fork or source has it, purge it there"
                 : "";
     }
 

@@ -88,7 +88,10 @@ public final class PurgeCommand implements Callable<Integer> {
             String key,
             @Nullable String versionId,
             boolean complete,
-            List<CopyReport.Copy> copies) {}
+            List<CopyReport.Copy> copies,
+            List<String> relatives,
+            List<String> deletedHolders,
+            List<String> alsoPurged) {}
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -111,7 +114,7 @@ public final class PurgeCommand implements Callable<Integer> {
             if (waits) {
                 status = waiting.await(client, spec.commandLine().getErr());
                 // The copies may have changed during the wait.
-                copies = client.call(PurgeApi.COPIES, None.VALUE).ofPurged(bucket, key);
+                copies = copies.withCopiesOf(client.call(PurgeApi.COPIES, None.VALUE), bucket, key);
             }
             print(target, waits && status == 0, copies);
             return status;
@@ -121,14 +124,23 @@ public final class PurgeCommand implements Callable<Integer> {
     private void print(String target, boolean isPurged, CopyReport report) {
         PrintWriter out = spec.commandLine().getOut();
         boolean isShared = !report.copies().isEmpty();
+        boolean isHeld = !report.deletedHolders().isEmpty();
         if (json) {
             out.println(
                     EventJson.render(
                             new Purged(
-                                    bucket, key, version, isPurged && !isShared, report.copies())));
+                                    bucket,
+                                    key,
+                                    version,
+                                    isPurged && !isShared && !isHeld,
+                                    report.copies(),
+                                    report.relatives(),
+                                    report.deletedHolders(),
+                                    report.alsoPurged())));
         } else if (isShared) {
             out.println("purged " + target + ", but copies share its bytes");
-            report.lines().forEach(out::println);
+        } else if (isHeld) {
+            out.println("purged " + target + ", but a deleted bucket may still hold it");
         } else {
             out.println(
                     "purged "
@@ -136,6 +148,9 @@ public final class PurgeCommand implements Callable<Integer> {
                             + (isPurged
                                     ? "; no disk holds it any more"
                                     : "; 'cyxcloud purges --wait' returns when no disk holds it"));
+        }
+        if (!json) {
+            report.lines().forEach(out::println);
         }
         out.flush();
     }

@@ -61,6 +61,11 @@ export async function purge(bucket, key) {
       ],
     });
   }
+  const others = [
+    ...report.alsoPurged.map(name => `Also purged in the deleted bucket ${name}.`),
+    ...report.deletedHolders.map(name => `A deleted fork or source still has the key: ${name}.`),
+  ];
+  if (others.length) await dialog({title: 'Deleted forks and sources', content: others.map(text => el('p', {}, text))});
   toast(`Purged ${key}.`);
   refresh();
 }

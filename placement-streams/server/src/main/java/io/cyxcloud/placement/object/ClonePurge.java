@@ -40,7 +40,8 @@ import java.util.stream.Stream;
 /**
  * Extends one purge to the bucket's snapshots. A fork is another bucket, so it keeps its object as
  * a copy does. Nobody thinks of a deleted fork or source, so this purge also removes the key from
- * its history.
+ * its history, if the command allows that and it has only purged versions there. A purge in a bucket
+ * prevents the restore of all earlier versions of the key, so one version of its own protects it.
  */
 final class ClonePurge {
     /** Bounds the references that one command gives to forks. */
@@ -65,15 +66,7 @@ final class ClonePurge {
                 purgedIds.addAll(purged.versions());
             }
         }
-        List<ObjectRow> own =
-                Stream.concat(
-                                before.versions().stream(),
-                                Stream.concat(
-                                        before.history().rows().stream(),
-                                        before.history().removed().stream().map(RemovedRow::row)))
-                        .filter(ObjectRow.class::isInstance)
-                        .map(ObjectRow.class::cast)
-                        .toList();
+        List<ObjectRow> own = objects(before).toList();
         List<ObjectRow> named =
                 Stream.concat(
                                 own.stream().filter(row -> purgedIds.contains(row.id())),
@@ -154,6 +147,7 @@ final class ClonePurge {
 
     /** Purges the retained objects, including one that this command has retained. */
     void apply(CopyOnWrite sharing) {
+        List<BucketId> relatives = deletedRelatives();
         for (Entry entry : entries()) {
             for (Clone reader : clones.readers(entry)) {
                 if (!reader.id().isSnapshot()) {
@@ -179,7 +173,7 @@ final class ClonePurge {
                 base = clones.base(base.source())) {
             purgeIn(base.source().retained(), Set.of(), effects);
         }
-        deletedRelatives().forEach(bucket -> purgeIn(bucket, Set.of(), effects));
+        relatives.forEach(bucket -> purgeIn(bucket, Set.of(), effects));
         var name = new ObjectName(purge.bucket(), purge.key());
         effects.streamEvents()
                 .replaceAll(event ->
@@ -198,8 +192,43 @@ final class ClonePurge {
                 PurgeDecider.purgeRetained(state, other, named, effects.at().logMs()));
     }
 
-    private Set<BucketId> deletedRelatives() {
-        return tables.deletedRelatives(purge.bucket());
+    /**
+     * Returns the deleted relatives that lose their history of the key. That of a hidden bucket
+     * needs no permission, because nothing can read or restore it.
+     */
+    private List<BucketId> deletedRelatives() {
+        Set<String> purged = new HashSet<>(purgedDataKeys);
+        if (purge.version() == null) {
+            // A version that was retained for a fork may have left the bucket's own history.
+            objectsIn(purge.bucket().retained()).flatMap(ClonePurge::dataKeys).forEach(purged::add);
+        }
+        return tables.deletedRelatives(purge.bucket()).stream()
+                .filter(one ->
+                        one.isRetained()
+                                || (purge.deletedRelatives().contains(one) && hasOnly(one, purged)))
+                .toList();
+    }
+
+    /** Returns whether a bucket has versions of the key, and each uses one of some data keys. */
+    private boolean hasOnly(BucketId bucket, Set<String> dataKeys) {
+        List<ObjectRow> versions = objectsIn(bucket).filter(row -> !row.isAnnotation()).toList();
+        return !versions.isEmpty()
+                && versions.stream().allMatch(row -> dataKeys(row).anyMatch(dataKeys::contains));
+    }
+
+    private Stream<ObjectRow> objectsIn(BucketId bucket) {
+        return objects(tables.load(in(bucket)));
+    }
+
+    /** Returns the live and the historical objects of a key. */
+    private static Stream<ObjectRow> objects(ObjectState state) {
+        return Stream.concat(
+                        state.versions().stream(),
+                        Stream.concat(
+                                state.history().rows().stream(),
+                                state.history().removed().stream().map(RemovedRow::row)))
+                .filter(ObjectRow.class::isInstance)
+                .map(ObjectRow.class::cast);
     }
 
     private PurgeObject in(BucketId bucket) {

@@ -40,7 +40,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -148,19 +147,9 @@ final class CloneLifetimeTest {
         List<String> keys = List.of("inline", "packed", "streamed");
         BucketId fork = clones.fork(at.bucket, null, "fork");
         BucketId deleted = deletesSource ? at.bucket : fork;
-        Consumer<String> purge =
-                key ->
-                        at.metadata.execute(
-                                new PurgeObject(
-                                        at.command(),
-                                        deletesSource ? fork : at.bucket,
-                                        key,
-                                        null,
-                                        "test",
-                                        false,
-                                        RequestOrigin.UNKNOWN));
+        BucketId live = deletesSource ? fork : at.bucket;
         if (isSecondPurge) {
-            keys.forEach(purge);
+            keys.forEach(key -> purge(live, key, deleted));
         }
         keys.forEach(key ->
                 at.metadata.execute(
@@ -172,11 +161,46 @@ final class CloneLifetimeTest {
             collect();
         }
 
-        keys.forEach(purge);
+        keys.forEach(key -> purge(live, key, deleted));
+        if (isSecondPurge) {
+            // Nothing shows any more that these versions are not the deleted bucket's own.
+            assertThat(keys).allMatch(key -> at.metadata.purgedMs(deleted, key) == 0);
+            keys.forEach(key -> purge(deleted, key));
+        }
         at.advance(20);
 
         assertThat(at.objects).allMatch(task -> task.rows("ijkov").isEmpty());
         assertThat(at.sweep()).containsAll(streams);
+    }
+
+    @Test
+    void aForkWhoseDeletionHasLeftTheHistoryNeedsNoPermission() {
+        at.put("k", at.inline(), 0);
+        BucketId fork = clones.fork(at.bucket, null, "fork");
+        at.metadata.execute(
+                new DeleteObject(at.command(), fork, "k", new Always(), at.nowMs, null, false));
+        at.broadcast(() -> new FenceBucket(at.command(), fork, new DeletionId(fork.value())));
+        clones.drop(at.bucket, fork);
+        collect();
+        at.advance(PackFixture.HORIZON_MS / PackFixture.MINUTE_MS + 1);
+
+        purge(at.bucket, "k");
+        at.backUp();
+
+        assertThat(at.objects).allMatch(task -> task.rows("ijkov").isEmpty());
+    }
+
+    private void purge(BucketId bucket, String key, BucketId... relatives) {
+        at.metadata.execute(
+                new PurgeObject(
+                        at.command(),
+                        bucket,
+                        key,
+                        null,
+                        "test",
+                        false,
+                        RequestOrigin.UNKNOWN,
+                        List.of(relatives)));
     }
 
     @Test

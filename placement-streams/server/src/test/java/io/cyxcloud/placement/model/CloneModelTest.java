@@ -53,6 +53,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -87,6 +88,7 @@ final class CloneModelTest {
     private final Map<BucketId, BucketId> sources = new HashMap<>();
     private final List<RelocateData> delayed = new ArrayList<>();
     private final Set<StreamId> written = new HashSet<>();
+    private final Set<BucketId> deleted = new LinkedHashSet<>();
     private int revision;
 
     CloneModelTest(@TempDir Path directory) {
@@ -319,10 +321,22 @@ final class CloneModelTest {
         }
     }
 
+    /** Purges a key, and then also in the deleted relatives that this has left alone. */
     private void purge(BucketId bucket, String key) {
-        at.metadata.execute(
-                new PurgeObject(
-                        at.command(), bucket, key, null, "test", false, RequestOrigin.UNKNOWN));
+        Map<BucketId, Long> purgedMs = new LinkedHashMap<>();
+        deleted.stream()
+                .filter(one -> !model.containsKey(one))
+                .forEach(one -> purgedMs.put(one, at.metadata.purgedMs(one, key)));
+        List<BucketId> allowed =
+                purgedMs.keySet().stream().filter(_ -> random.nextBoolean()).toList();
+        sendPurge(bucket, key, allowed);
+        purgedMs.forEach((one, beforeMs) -> {
+            if (at.metadata.purgedMs(one, key) == beforeMs) {
+                sendPurge(one, key, List.of());
+            } else {
+                assertThat(allowed).as("seed %d", seed).contains(one);
+            }
+        });
         objects(bucket).remove(key);
         snapshotsOf(bucket).forEach(snapshot -> objects(snapshot).remove(key));
         for (int partition = 0; partition < PackFixture.OBJECT_PARTITIONS; partition++) {
@@ -339,6 +353,19 @@ final class CloneModelTest {
                     // A deleted bucket keeps only what it has retained for its forks.
                     .allMatch(use -> use.bucket().isRetained() || model.containsKey(use.bucket()));
         }
+    }
+
+    private void sendPurge(BucketId bucket, String key, List<BucketId> relatives) {
+        at.metadata.execute(
+                new PurgeObject(
+                        at.command(),
+                        bucket,
+                        key,
+                        null,
+                        "test",
+                        false,
+                        RequestOrigin.UNKNOWN,
+                        relatives));
     }
 
     private void cloned(BucketId id, BucketId source, BucketId like) {
@@ -362,6 +389,7 @@ final class CloneModelTest {
                                             one.name(),
                                             false)));
             at.broadcast(() -> new FenceBucket(at.command(), id, new DeletionId(id.value())));
+            deleted.add(id);
             assertThat(at.events)
                     .as("seed %d", seed)
                     .noneMatch(event -> event instanceof BucketFenced fenced && !fenced.empty());

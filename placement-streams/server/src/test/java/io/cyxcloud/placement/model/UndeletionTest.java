@@ -324,7 +324,8 @@ class UndeletionTest {
                         null,
                         "test",
                         false,
-                        RequestOrigin.UNKNOWN));
+                        RequestOrigin.UNKNOWN,
+                        List.of(forks.getLast())));
         assertThat(forks).allMatch(fork -> metadata.purgedMs(fork, "key") > 0);
     }
 
