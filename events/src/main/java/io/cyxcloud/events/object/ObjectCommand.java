@@ -167,7 +167,8 @@ public sealed interface ObjectCommand {
      *     under the key
      * @param requestedBy the requester, for auditing
      * @param bypassGovernance whether to bypass a governance-mode retention
-     * @param deletedRelatives the deleted forks and sources in which the requester may purge the key
+     * @param deletedRelatives the deleted forks and sources in which the requester may purge the
+     *     key
      */
     record PurgeObject(
             CommandId commandId,

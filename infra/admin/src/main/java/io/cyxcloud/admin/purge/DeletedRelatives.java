@@ -36,7 +36,8 @@ final class DeletedRelatives {
         this.key = key;
         this.relatives =
                 buckets.stream()
-                        .map(one -> new Relative(one, metadata.purgedMs(one.bucket().bucket(), key)))
+                        .map(one ->
+                                new Relative(one, metadata.purgedMs(one.bucket().bucket(), key)))
                         .toList();
     }
 
@@ -79,7 +80,10 @@ final class DeletedRelatives {
     List<String> holders() {
         // A key sorts before all others that have it as their prefix.
         return names(one ->
-                metadata.listDeleted(new ListQuery(one.id(), key, "", "", 1), 0, true).entries().stream()
+                metadata
+                        .listDeleted(new ListQuery(one.id(), key, "", "", 1), 0, true)
+                        .entries()
+                        .stream()
                         .anyMatch(entry -> entry.key().equals(key)));
     }
 

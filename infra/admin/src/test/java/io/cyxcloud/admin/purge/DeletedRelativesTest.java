@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 class DeletedRelativesTest {
     private static final Caller ROOT = Caller.operator();
     private static final Caller DEVELOPER =
-            member("{'Effect':'Allow','Action':'admin:PurgeObject','Resource':'arn:aws:s3:::dev/*'}");
+            member(
+                    "{'Effect':'Allow','Action':'admin:PurgeObject','Resource':'arn:aws:s3:::dev/*'}");
     private static final String DENY =
             "{'Effect':'Deny','Principal':'*','Action':'s3:DeleteObject','Resource':'arn:aws:s3:::prod/*'}";
 

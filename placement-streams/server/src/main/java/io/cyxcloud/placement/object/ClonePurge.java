@@ -40,8 +40,9 @@ import java.util.stream.Stream;
 /**
  * Extends one purge to the bucket's snapshots. A fork is another bucket, so it keeps its object as
  * a copy does. Nobody thinks of a deleted fork or source, so this purge also removes the key from
- * its history, if the command allows that and it has only purged versions there. A purge in a bucket
- * prevents the restore of all earlier versions of the key, so one version of its own protects it.
+ * its history, if the command allows that and it has only purged versions there. A purge in a
+ * bucket prevents the restore of all earlier versions of the key, so one version of its own
+ * protects it.
  */
 final class ClonePurge {
     /** Bounds the references that one command gives to forks. */
