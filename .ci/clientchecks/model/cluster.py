@@ -57,6 +57,10 @@ class InDoubt(Failed):
     """The request got no response, or 503, and may have taken effect."""
 
 
+class TooManyJobs(Failed):
+    """Nothing was started, because the seeds that run at once share root's limit on jobs."""
+
+
 def eventually(attempt, errors=Failed):
     """Repeats a function until it does not raise one of the errors, and returns its result."""
     deadline = time.monotonic() + WAIT_SECONDS_MAX
@@ -108,7 +112,7 @@ def begin(port, keys, service, method, path, query, headers, body):
 
 
 def exchange(port, keys, service, method, path, query, headers, body):
-    """Returns the headers and the body of a successful response. Only a GET is repeated."""
+    """Returns the headers and the body of a successful response. Only a GET is repeated when in doubt."""
 
     def attempt():
         try:
@@ -124,9 +128,11 @@ def exchange(port, keys, service, method, path, query, headers, body):
         text = f"{method} {path} {query}: {data.decode()}"
         if status == 503:
             raise InDoubt(text)
+        if status == 429:
+            raise TooManyJobs(text)
         raise Refused(parse(data).findtext("Code") if service == "s3" else status, text)
 
-    return eventually(attempt, InDoubt) if method == "GET" else attempt()
+    return eventually(attempt, InDoubt if method == "GET" else TooManyJobs)
 
 
 class Cluster:
