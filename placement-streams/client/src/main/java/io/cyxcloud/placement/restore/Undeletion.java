@@ -40,7 +40,6 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,9 +156,10 @@ public final class Undeletion implements Restore {
                             lost[0] = lostAttributes(past.row());
                             return guard.allows(key, past, annotations, current);
                         };
-                return Stream.ofNullable(restore.undoKey(change, noting, quotas, false, dryRun))
-                        .map(step -> step.changes() ? step.withDetail(lost[0]) : step)
-                        .toList();
+                RestoreStep step = restore.undoKey(change, noting, quotas, false, dryRun);
+                return step == null
+                        ? List.of()
+                        : List.of(step.changes() ? step.withDetail(lost[0]) : step);
             }
         } catch (OutOfHistoryException _) {
             // The window has moved on since the listing.

@@ -14,6 +14,8 @@ import io.cyxcloud.placement.object.ObjectScan.RowVerdict;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +48,7 @@ final class DeletionScan {
     /** Returns a page that may be truncated before it is full. */
     Listing<ListedObject> keys(ListQuery query, boolean withVersions) {
         BucketId bucket = query.bucket();
-        Past[] last = {null};
+        AtomicReference<Past> last = new AtomicReference<>();
         Listing<ListedObject> keys =
                 scan.escaped(
                         'k',
@@ -54,14 +56,19 @@ final class DeletionScan {
                         query,
                         (at, _) -> {
                             String key = ObjectKeys.historyKey(at);
-                            last[0] = deletedObject(bucket, key);
+                            Past past = deletedObject(bucket, key);
+                            if (past != null) {
+                                last.set(past);
+                            }
                             return new RowVerdict(
-                                    last[0] != null,
+                                    past != null,
                                     StoreKeys.after(ObjectKeys.historyOfKey(bucket, key)));
                         },
-                        (key, _) ->
-                                ObjectScan.listed(
-                                        key, last[0].row().withSince(logMs(last[0].untilMs()))));
+                        (key, _) -> {
+                            Past past = Objects.requireNonNull(last.get());
+                            return ObjectScan.listed(
+                                    key, past.row().withSince(logMs(past.untilMs())));
+                        });
         return withVersions
                 ? Listing.mergePartiallyScanned(
                         List.of(keys, keysWithVersions(query)), query.keysMax())

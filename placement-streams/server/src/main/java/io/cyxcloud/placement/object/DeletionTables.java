@@ -75,18 +75,17 @@ record DeletionTables(Rows rows, HistoryTables history) {
 
     /** Returns the newest deleted version below a sequence that passes a test, or null. */
     @Nullable Entry find(BucketId bucket, String key, long belowSequence, Predicate<Entry> test) {
-        Entry[] found = {null};
+        List<Entry> found = new ArrayList<>();
         if (belowSequence > 0) {
             rows.scan(
                     ObjectKeys.deletedVersion(bucket, key, belowSequence - 1, Long.MAX_VALUE),
                     StoreKeys.after(ObjectKeys.ofKey('g', bucket, key)),
                     (at, row) -> {
                         var entry = new Entry(decode(row), untilMs(at));
-                        found[0] = test.test(entry) ? entry : null;
-                        return found[0] == null;
+                        return !(test.test(entry) && found.add(entry));
                     });
         }
-        return found[0];
+        return found.isEmpty() ? null : found.getFirst();
     }
 
     /**

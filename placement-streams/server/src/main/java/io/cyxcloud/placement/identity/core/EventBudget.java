@@ -88,7 +88,8 @@ public record EventBudget(long usedBytes, long sizeBytesMax) {
 
     private static long sizeBytes(IdentityEvent event) {
         if (event instanceof IdentityEvent.AccessKeyCreated created) {
-            return EVENT_BYTES + created.limits().policy().getBytes(StandardCharsets.UTF_8).length;
+            return (long) EVENT_BYTES
+                    + created.limits().policy().getBytes(StandardCharsets.UTF_8).length;
         }
         if (!(event instanceof IdentityEvent.EntityChanged changed)) {
             return EVENT_BYTES;
