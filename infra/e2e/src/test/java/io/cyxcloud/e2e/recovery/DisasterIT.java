@@ -158,7 +158,8 @@ class DisasterIT {
         assertThat(recover(0, disks, "--yes")).contains("Restored:");
         try (MachineCluster cluster = start(scratch);
                 TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
-            assertThat(objects.keys()).hasSize(OBJECTS);
+            // The drill also writes a marker.
+            assertThat(objects.keys()).hasSize(OBJECTS + 1).contains("marker");
             for (String key : objects.keys()) {
                 assertThat(scratch.resolve("salvaged/drill/" + key))
                         .hasBinaryContent(objects.get(key));
