@@ -8,6 +8,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.api.row.BucketRow;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ public final class BucketCache<T> {
 
     private final Ticker ticker;
     private final Cache<String, Entry<T>> byName;
+    private final AtomicLong invalidationCount = new AtomicLong();
 
     public BucketCache(int bucketsMax) {
         this(bucketsMax, Ticker.systemTicker());
@@ -58,13 +60,22 @@ public final class BucketCache<T> {
             return cached.value();
         }
         long startNs = ticker.read();
+        long invalidations = invalidationCount.get();
         T value = load.get();
-        byName.put(name, new Entry<>(bucket, value, startNs));
+        // A load that overlapped an invalidation may have read the old value.
+        byName.asMap()
+                .compute(
+                        name,
+                        (_, other) ->
+                                invalidationCount.get() == invalidations
+                                        ? new Entry<>(bucket, value, startNs)
+                                        : other);
         return value;
     }
 
     /** Discards a bucket's value after this gateway changed it. */
     public void invalidate(String name) {
+        invalidationCount.incrementAndGet();
         byName.invalidate(name);
     }
 }

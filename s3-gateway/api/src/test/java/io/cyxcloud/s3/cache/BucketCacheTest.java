@@ -36,4 +36,16 @@ class BucketCacheTest {
         cache.invalidate("b");
         assertThat(cache.get("b", () -> "new")).isEqualTo("new");
     }
+
+    @Test
+    void aLoadThatOverlapsAnInvalidationIsNotReused() {
+        var _ =
+                cache.get(
+                        "b",
+                        () -> {
+                            cache.invalidate("b");
+                            return "old";
+                        });
+        assertThat(cache.get("b", () -> "new")).isEqualTo("new");
+    }
 }
