@@ -105,6 +105,7 @@ class Bucket:
     points: dict = field(default_factory=dict)
     deleted: dict = field(default_factory=dict)  # the last object of each key whose latest change was its deletion
     source: str = ""
+    ancestors: tuple = ()  # the source and its ancestors, including deleted ones
     permanent: bool = False  # whether the plan must not delete it
     restored_into: bool = False
     replica: str = ""
@@ -176,6 +177,7 @@ class Bucket:
     def fork(self, name, snapshot):
         fork = Bucket(name, self.family, owner=self.owner, encryption=self.encryption, quota=self.quota)
         fork.source, fork.policy = self.name, tuple(replace(one, bucket=name) for one in self.policy if not one.allows)
+        fork.ancestors = (*self.ancestors, self.name)
         for key, version in self.objects(snapshot).items():
             fork.add(key, version.portable())
         return fork
@@ -250,13 +252,22 @@ class World:
             matches = [one for one in statements if one.covers(user, right, bucket, key)]
             allows = [one for one in matches if one.allows]
             is_owner = user == ROOT or (user == owner and right != "admin")
-            if len(allows) < len(matches):
+            if len(allows) < len(matches) or self.is_denied_in_ancestor(user, right, bucket, key):
                 guards.add("root is denied" if user == ROOT else "deny")
             if not is_owner and not allows:
                 guards.add("no allow")
             elif not is_owner and owner != ROOT and not any(one.bucket for one in allows):
                 guards.add("other account")
         return guards
+
+    def is_denied_in_ancestor(self, user, right, bucket, key):
+        """A user's Deny binds forks, unless it is for a whole bucket and an Allow names the fork."""
+        if bucket not in self.buckets or right in ("admin", "create"):
+            return False
+        statements = self.policies.get(user, ())
+        is_named = any(one.allows and one.bucket and one.covers(user, right, bucket, key) for one in statements)
+        denies = [one for one in statements if not one.allows and (one.prefix or not is_named)]
+        return any(one.covers(user, right, name, key) for one in denies for name in self.buckets[bucket].ancestors)
 
     def restore_guards(self, user, bucket, point, key):
         """Returns the guards for which a restore skips a key."""

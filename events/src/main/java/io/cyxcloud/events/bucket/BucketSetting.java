@@ -24,7 +24,9 @@ public enum BucketSetting {
     /** A {@link io.cyxcloud.events.value.Quota} set by an operator. Not an S3 setting. */
     QUOTA,
     /** The name of a storage class, in UTF-8. */
-    DEFAULT_STORAGE_CLASS;
+    DEFAULT_STORAGE_CLASS,
+    /** The names of the buckets that a fork descends from, one per line. Not an S3 setting. */
+    FORK_SOURCES;
 
     /** Maximum document size. S3's largest document, a lifecycle with 1,000 rules, fits. */
     public static final int DOCUMENT_BYTES_MAX = 256 << 10;

@@ -49,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class S3Permissions {
+    private static final List<RequiredPermission> CREATE =
+            List.of(new RequiredPermission(Action.CREATE_BUCKET, null, null, false));
+
     private final Caller caller;
     private final RequestAuthorizer authorizer;
     private final Metadata metadata;
@@ -113,12 +116,16 @@ public final class S3Permissions {
         return of(cluster, caller, BucketRoutes.require(cluster.metadata(), bucket));
     }
 
+    /**
+     * Returns the permissions under the bucket's current policy. Requests share no cache, because
+     * the gateway that changes a policy could not invalidate it.
+     */
     public static S3Permissions of(AdminCluster cluster, Caller caller, BucketRow bucket)
             throws IOException, InterruptedException {
         Metadata metadata = cluster.metadata();
         return new S3Permissions(
                 metadata,
-                cluster.shared(BucketAccessCache.class, () -> new BucketAccessCache(metadata)),
+                new BucketAccessCache(metadata),
                 Regions.of(cluster.config().gateway().region()),
                 caller,
                 bucket);
@@ -184,11 +191,15 @@ public final class S3Permissions {
      * Allow that names the bucket does not reach another account.
      */
     public boolean mayCreate() {
-        var create = List.of(new RequiredPermission(Action.CREATE_BUCKET, null, null, false));
         return (bucket.owner().equals(caller.credential().account())
                         || caller.reachesAllAccounts("*"))
-                && !authorizer.denies(bucket.name(), create)
-                && !isDenied(create);
+                && !authorizer.denies(bucket.name(), CREATE)
+                && !isDenied(CREATE);
+    }
+
+    /** Throws {@link AdminException} unless the caller could send CreateBucket for this name. */
+    public void requireCreateBucket() {
+        require(CREATE, one -> !authorizer.denies(bucket.name(), one));
     }
 
     /** Throws {@link AdminException} unless all permissions are allowed. */

@@ -15,6 +15,7 @@ import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.policy.core.BucketAccess;
 import io.cyxcloud.s3.policy.core.BucketAccess.Reason;
 import io.cyxcloud.s3.policy.core.GlobalConditionValues;
+import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import io.cyxcloud.s3.policy.core.IdentityPolicyStore;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
 import io.cyxcloud.s3.policy.core.Requester;
@@ -68,9 +69,18 @@ record AccessCheck(Identities identities) {
                 metadata.bucket(query.bucket())
                         .orElseThrow(() ->
                                 AdminException.notFound("there is no bucket " + query.bucket()));
-        return result(
-                BucketAccessCache.read(metadata, bucket)
-                        .decide(bucket.owner().equals(requester.account()), request));
+        BucketAccess access = BucketAccessCache.read(metadata, bucket);
+        Reason reason = access.decide(bucket.owner().equals(requester.account()), request);
+        IdentityPolicies policies = requester.policies();
+        if (!reason.allows()
+                && policies.evaluate(request) != policies.evaluate(request, access.forkSources())) {
+            return new PolicyApi.AccessResult(
+                    false,
+                    "A policy of the user or its groups withholds it in a source of this fork: "
+                            + String.join(", ", access.forkSources())
+                            + ".");
+        }
+        return result(reason);
     }
 
     private static PolicyApi.AccessResult result(Reason reason) {

@@ -14,15 +14,18 @@ import io.cyxcloud.placement.api.query.BucketReply;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.SettingRow;
 import io.cyxcloud.placement.clone.Clones;
+import io.cyxcloud.s3.auth.BucketAccessCache;
 import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.policy.core.InheritedDenials;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.quota.QuotaEnforcer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,14 +62,19 @@ record ForkCreation(Metadata metadata, Credentials users, Caller caller, int buc
     }
 
     private List<InitialSetting> settings(String source, String name) {
-        return Stream.concat(
-                        INHERITED.stream()
-                                .flatMap(setting -> metadata.setting(source, setting).stream())
-                                .map(row ->
-                                        new InitialSetting(
-                                                row.setting(), row.document(), List.of())),
-                        denials(source, name).stream())
-                .toList();
+        List<InitialSetting> settings = new ArrayList<>();
+        for (BucketSetting setting : INHERITED) {
+            metadata.setting(source, setting)
+                    .ifPresent(row ->
+                            settings.add(new InitialSetting(setting, row.document(), List.of())));
+        }
+        denials(source, name).ifPresent(settings::add);
+        Set<String> sources = new TreeSet<>(BucketAccessCache.forkSources(metadata, source));
+        sources.add(source);
+        byte[] lines = String.join("\n", sources).getBytes(StandardCharsets.UTF_8);
+        settings.add(
+                new InitialSetting(BucketSetting.FORK_SOURCES, Bytes.copyOf(lines), List.of()));
+        return settings;
     }
 
     private Optional<InitialSetting> denials(String source, String name) {

@@ -176,11 +176,6 @@ public final class SnapshotRoutes {
         ObjectNames.checkBucket(request.fork());
         caller.require(SnapshotApi.FORK.action(), PolicyRequest.arn(request.fork()));
         requireMayCopy(caller, request);
-        if (caller.credential().requester().isMember()
-                ? !caller.isAllowed("s3:CreateBucket", PolicyRequest.arn(request.fork()))
-                : caller.isDenied("s3:CreateBucket", PolicyRequest.arn(request.fork()))) {
-            throw caller.denial("s3:CreateBucket", PolicyRequest.arn(request.fork()));
-        }
         UserCredentials users =
                 cluster.shared(
                         UserCredentials.class,
@@ -203,8 +198,8 @@ public final class SnapshotRoutes {
     }
 
     /**
-     * Identity policies name buckets, so those for the source do not bind the fork. Therefore only
-     * a caller who could copy every object to the new name may fork.
+     * An Allow for the new name can exceed those for the source. Therefore only a caller who could
+     * create that bucket and copy every object to it may fork.
      */
     private void requireMayCopy(Caller caller, SnapshotApi.ForkRequest request)
             throws IOException, InterruptedException {
@@ -227,8 +222,11 @@ public final class SnapshotRoutes {
                                     Action.PUT_BUCKET_OWNERSHIP_CONTROLS, null, null, false)));
         }
         BucketRow row = source.bucket();
-        S3Permissions.inNewBucket(cluster, caller, request.fork(), row.owner(), row.location())
-                .require(RequiredPermission.onEveryKey("", Action.PUT_OBJECT));
+        S3Permissions fork =
+                S3Permissions.inNewBucket(
+                        cluster, caller, request.fork(), row.owner(), row.location());
+        fork.require(RequiredPermission.onEveryKey("", Action.PUT_OBJECT));
+        fork.requireCreateBucket();
     }
 
     private Clones clones() throws IOException, InterruptedException {

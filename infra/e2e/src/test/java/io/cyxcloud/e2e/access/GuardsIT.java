@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cyxcloud.admin.AdminService;
 import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.api.Endpoint;
+import io.cyxcloud.admin.bucket.BucketApi;
 import io.cyxcloud.admin.replication.ReplicationApi;
 import io.cyxcloud.admin.snapshot.SnapshotApi;
 import io.cyxcloud.e2e.operations.AdminSession;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.runtime.config.ConfigLoader;
@@ -19,9 +21,11 @@ import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -146,13 +150,7 @@ class GuardsIT {
             MachineCluster cluster, TestBucketClient objects) throws Exception {
         S3Request put = S3Request.of("PUT", objects.name(), "");
         try (AdminSession root = AdminSession.open(cluster)) {
-            root.s3()
-                    .call(
-                            put.with("policy", ""),
-                            "{'Statement':{'Effect':'Deny','Principal':'*','Action':'s3:DeleteObject','Resource':'arn:aws:s3:::%s/*'}}"
-                                    .formatted(objects.name())
-                                    .replace('\'', '"')
-                                    .getBytes(UTF_8));
+            denyEveryone(root, objects.name(), "s3:DeleteObject");
             root.s3()
                     .call(
                             put.with("lifecycle", ""),
@@ -165,6 +163,60 @@ class GuardsIT {
                                                     .with("lifecycle", ""))
                                     .all("Rule"))
                     .hasSize(1);
+        }
+    }
+
+    @Test
+    void aNewDenyBindsTheNextAdminRequest(MachineCluster cluster, TestBucketClient objects)
+            throws Exception {
+        objects.put("k", 1);
+        var layout =
+                Json.MAPPER.convertValue(
+                        Map.of("bucket", objects.name(), "key", "k"), BucketApi.LAYOUT.request());
+        try (AdminSession root = AdminSession.open(cluster)) {
+            root.admin().call(BucketApi.LAYOUT, layout);
+            denyEveryone(root, objects.name(), "s3:GetObject");
+
+            assertThatThrownBy(() -> root.admin().call(BucketApi.LAYOUT, layout))
+                    .hasMessageContaining("s3:GetObject");
+        }
+    }
+
+    private static void denyEveryone(AdminSession root, String bucket, String action)
+            throws IOException {
+        root.s3()
+                .call(
+                        S3Request.of("PUT", bucket, "").with("policy", ""),
+                        "{'Statement':{'Effect':'Deny','Principal':'*','Action':'%s','Resource':'arn:aws:s3:::%s/*'}}"
+                                .formatted(action, bucket)
+                                .replace('\'', '"')
+                                .getBytes(UTF_8));
+    }
+
+    @Test
+    void aUsersDenyInASourceBindsItsForks(MachineCluster cluster, TestBucketClient objects)
+            throws Exception {
+        GuardedPath path = GuardedPath.path("other", Action.GET_OBJECT, Set.of(), (_, _) -> {});
+        String source = objects.name() + "-source";
+        try (AdminSession root = AdminSession.open(cluster);
+                var bucket =
+                        new GuardedBucket(
+                                cluster, root, source, Guard.IDENTITY_DENY, List.of(path))) {
+            bucket.create();
+            root.admin().call(ReplicationApi.REMOVE, new ReplicationApi.TargetName(source));
+            root.s3().call(bucket.request("PUT", "open"), "x".getBytes(UTF_8));
+            for (String fork : List.of(objects.name() + "-fork", objects.name() + "-nested")) {
+                root.admin()
+                        .call(SnapshotApi.FORK, new SnapshotApi.ForkRequest(source, null, fork));
+
+                assertThat(bucket.s3.read(S3Request.of("GET", fork, "open"))).hasSize(1);
+                assertThatThrownBy(() -> bucket.s3.read(S3Request.of("GET", fork, path.key())))
+                        .hasMessageContaining("AccessDenied");
+                var own = new SnapshotApi.ForkRequest(fork, null, fork + "2");
+                assertThatThrownBy(() -> bucket.admin.call(SnapshotApi.FORK, own))
+                        .hasMessageContaining("s3:GetObject");
+                source = fork;
+            }
         }
     }
 

@@ -11,6 +11,8 @@ import io.cyxcloud.s3.encryption.core.BucketProtection;
 import io.cyxcloud.s3.policy.core.BucketAccess;
 import io.cyxcloud.s3.policy.core.BucketAcls;
 import io.cyxcloud.s3.policy.core.BucketPolicy;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * Briefly caches each bucket's policy and ACL, including their absence. If they cannot be read, the
@@ -58,7 +60,22 @@ public final class BucketAccessCache {
                 policy != null
                         && policy.isPublic()
                         && isBlocked(metadata, bucket.name(), "RestrictPublicBuckets"),
-                acls(metadata, bucket));
+                acls(metadata, bucket),
+                forkSources(metadata, bucket.name()));
+    }
+
+    /** Reads the rules that would remain without the bucket's policy and ACLs. */
+    BucketAccess withoutPolicy(BucketRow bucket) {
+        return new BucketAccess(
+                null, false, BucketAcls.none(bucket.owner()), forkSources(metadata, bucket.name()));
+    }
+
+    /** Reads {@link BucketAccess#forkSources}. */
+    public static List<String> forkSources(Metadata metadata, String bucket) {
+        return metadata.setting(bucket, BucketSetting.FORK_SOURCES).stream()
+                .flatMap(
+                        row -> new String(row.document().toArray(), StandardCharsets.UTF_8).lines())
+                .toList();
     }
 
     /** Reads the bucket's current ACL settings, bypassing the cache. */

@@ -47,14 +47,14 @@ public record RequestAuthorizer(
     public boolean allows(BucketRow bucket, List<RequiredPermission> required) {
         Requester requester = requester();
         boolean inAccount = bucket.owner().equals(requester.account());
-        boolean controlsPolicy = requester.root() || (inAccount && !requester.isMember());
+        boolean controlsPolicy = requester.controlsPolicy(inAccount);
         if (required.isEmpty() && (controlsPolicy || requester.policies().mayAllow())) {
             return true;
         }
         // skip the bucket policy, so that its owner can replace one that no longer parses
         BucketAccess access =
                 controlsPolicy && required.stream().allMatch(one -> one.action().isOwnerOnly())
-                        ? BucketAccess.none(bucket.owner())
+                        ? policies.withoutPolicy(bucket)
                         : access(bucket, requester);
         return isUnrestricted(requester, access)
                 || access.allows(
@@ -182,7 +182,11 @@ public record RequestAuthorizer(
 
     private boolean identityDenies(BucketRow bucket, RequiredPermission permission) {
         Requester requester = requester();
-        return requester.policies().evaluate(request(bucket.name(), bucket, requester, permission))
+        return requester
+                        .policies()
+                        .evaluate(
+                                request(bucket.name(), bucket, requester, permission),
+                                access(bucket, requester).forkSources())
                 == Verdict.DENIED;
     }
 

@@ -26,8 +26,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param policy the bucket policy, or null
  * @param restricted whether a public policy grants nothing to other accounts
+ * @param forkSources the names of the buckets that this one descends from; empty unless it is a
+ *     fork
  */
-public record BucketAccess(@Nullable BucketPolicy policy, boolean restricted, BucketAcls acls) {
+public record BucketAccess(
+        @Nullable BucketPolicy policy,
+        boolean restricted,
+        BucketAcls acls,
+        List<String> forkSources) {
     /** The reason for a decision. */
     public enum Reason {
         IDENTITY_DENIES(false),
@@ -62,7 +68,7 @@ public record BucketAccess(@Nullable BucketPolicy policy, boolean restricted, Bu
 
     /** Returns the rules of a bucket without a policy and without ACLs. */
     public static BucketAccess none(String owner) {
-        return new BucketAccess(null, false, BucketAcls.none(owner));
+        return new BucketAccess(null, false, BucketAcls.none(owner), List.of());
     }
 
     /**
@@ -145,11 +151,10 @@ public record BucketAccess(@Nullable BucketPolicy policy, boolean restricted, Bu
             Predicate<Boolean> aclGrants) {
         Requester requester = request.requester();
         Action action = request.action();
-        Verdict identity = requester.policies().evaluate(request);
+        Verdict identity = requester.policies().evaluate(request, forkSources);
         boolean actsForAccount = requester.actsForAccount(identity);
-        boolean controlsPolicy = requester.root() || (inAccount && !requester.isMember());
         Verdict shared =
-                policy == null || (controlsPolicy && action.isOwnerOnly())
+                policy == null || (requester.controlsPolicy(inAccount) && action.isOwnerOnly())
                         ? Verdict.NO_MATCH
                         : policy.evaluate(request, actsForAccount);
         if (identity == Verdict.DENIED) {

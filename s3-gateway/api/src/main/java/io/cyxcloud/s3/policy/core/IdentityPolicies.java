@@ -3,6 +3,8 @@ package io.cyxcloud.s3.policy.core;
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -66,17 +68,58 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
     }
 
     /**
+     * Evaluates a request in a bucket that may be a fork. What a Deny, or the NotResource of an
+     * Allow, withholds in one of its sources is withheld in the fork too. The exception lets an
+     * administrator hand out a fork of a closed bucket: a statement on a whole source yields to an
+     * Allow whose resource matches the fork but not that source.
+     *
+     * @param forkSources the names of the buckets that the request's bucket descends from
+     */
+    public Verdict evaluate(PolicyRequest request, List<String> forkSources) {
+        if (forkSources.isEmpty()) {
+            return evaluate(request);
+        }
+        String action = request.action().text();
+        return evaluate((policy, one) ->
+                forkSources.stream().anyMatch(source -> withholdsIn(source, policy, one, request))
+                        ? !one.allow()
+                        : one.covers(action, request.resource(), request.values()));
+    }
+
+    /**
      * Evaluates an action of any service.
      *
      * @param action the action in lower case, such as {@code iam:createuser}
      */
     public Verdict evaluate(String action, String resource, ConditionValues values) {
+        return evaluate((_, one) -> one.covers(action, resource, values));
+    }
+
+    /** {@code applies} gets each statement with the list that it belongs to. */
+    private Verdict evaluate(BiPredicate<List<Statement>, Statement> applies) {
         for (List<Statement> restriction : restrictions) {
-            if (evaluate(restriction, action, resource, values) != Verdict.ALLOWED) {
+            if (Statement.evaluate(restriction, one -> applies.test(restriction, one))
+                    != Verdict.ALLOWED) {
                 return Verdict.DENIED;
             }
         }
-        return evaluate(statements, action, resource, values);
+        return Statement.evaluate(statements, one -> applies.test(statements, one));
+    }
+
+    private static boolean withholdsIn(
+            String source, List<Statement> policy, Statement statement, PolicyRequest request) {
+        String action = request.action().text();
+        String inFork = request.resource();
+        int slash = inFork.indexOf('/');
+        String inSource = PolicyRequest.arn(source + (slash < 0 ? "" : inFork.substring(slash)));
+        ConditionValues values = request.values();
+        Predicate<Template> isForTheFork =
+                one -> one.test(values, glob -> Match.of(glob.matches(inSource))) == Match.NO;
+        return statement.withholds(action, inSource, values)
+                && !(statement.isOnWholeBucket(source, request.action())
+                        && policy.stream()
+                                .anyMatch(
+                                        one -> one.allowsBy(isForTheFork, action, inFork, values)));
     }
 
     /**
@@ -87,9 +130,11 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
      * @param action the action in lower case
      */
     public boolean reachesOtherAccount(String action, String resource, ConditionValues values) {
+        String bucketArn = resource.split("/", 2)[0];
+        Predicate<Template> isLiteral =
+                one -> one.widest().pattern().split("/", 2)[0].equals(bucketArn);
         return statements.stream()
-                        .anyMatch(
-                                one -> one.allow() && one.coversLiterally(action, resource, values))
+                        .anyMatch(one -> one.allowsBy(isLiteral, action, resource, values))
                 || reachesAllAccounts(resource, values);
     }
 

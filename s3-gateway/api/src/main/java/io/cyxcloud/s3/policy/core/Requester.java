@@ -44,6 +44,11 @@ public record Requester(
         return !Objects.equals(ownerId, account);
     }
 
+    /** Returns whether a bucket's policy cannot keep the requester from reading or changing it. */
+    public boolean controlsPolicy(boolean inAccount) {
+        return root || (inAccount && !isMember());
+    }
+
     /**
      * Returns whether the requester has the rights of its account for a request. A member has them
      * only where its identity policies allow the request.

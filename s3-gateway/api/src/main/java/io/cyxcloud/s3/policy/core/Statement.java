@@ -99,16 +99,30 @@ public record Statement(
         return actions.stream().anyMatch(pattern -> pattern.matches(action)) != inverted.action;
     }
 
-    /** Like {@link #covers}, for a resource whose bucket name has no wildcard and no variable. */
-    boolean coversLiterally(String action, String resource, ConditionValues values) {
-        String bucketArn = resource.split("/", 2)[0];
-        List<Template> literal =
-                resources.stream()
-                        .filter(one -> one.widest().pattern().split("/", 2)[0].equals(bucketArn))
-                        .toList();
-        return !inverted.resource
-                && new Statement(allow, principals, actions, literal, conditions, inverted)
+    /** Returns whether this is an Allow that covers a request with only some of its resources. */
+    boolean allowsBy(
+            Predicate<Template> selected, String action, String resource, ConditionValues values) {
+        List<Template> some = resources.stream().filter(selected).toList();
+        return allow
+                && !inverted.resource
+                && new Statement(allow, principals, actions, some, conditions, inverted)
                         .covers(action, resource, values);
+    }
+
+    /** Returns whether a Deny's Resource covers a request, or an Allow's NotResource omits it. */
+    boolean withholds(String action, String resource, ConditionValues values) {
+        return allow == inverted.resource && allow != covers(action, resource, values);
+    }
+
+    /** Returns whether a statement that matches an action in a bucket does so for every request. */
+    boolean isOnWholeBucket(String bucket, Action action) {
+        String keys = PolicyRequest.arn(bucket + "/");
+        return conditions.isEmpty()
+                && (!action.onObject()
+                        || resources.stream()
+                                .anyMatch(one ->
+                                        one.isFixed()
+                                                && one.widest().matchesAllWith(keys) == Match.YES));
     }
 
     /** Returns whether the statement grants public access. */

@@ -93,7 +93,7 @@ class BucketAccessTest {
             String action,
             BucketAccess.Reason reason) {
         PolicyRequest request = request(sender, identity, action);
-        var access = new BucketAccess(policy(policy), false, BucketAcls.none(id(owner)));
+        var access = new BucketAccess(policy(policy), false, BucketAcls.none(id(owner)), List.of());
         assertThat(access.decide(id(owner).equals(request.requester().account()), request))
                 .isEqualTo(reason);
     }
@@ -134,7 +134,7 @@ class BucketAccessTest {
                 new Acl(id(objectOwner), List.of(new Grant(id(grantee), Permission.FULL_CONTROL)));
         boolean inAccount = id(owner).equals(request.requester().account());
         assertThat(
-                        new BucketAccess(null, false, acls)
+                        new BucketAccess(null, false, acls, List.of())
                                 .allowsAfterLookup(inAccount, request, acl, false))
                 .isEqualTo(allowed);
     }

@@ -34,7 +34,8 @@ class BucketAclsTest {
     }
 
     private static BucketAccess bucket(Ownership ownership, Acl list, boolean publicIgnored) {
-        return new BucketAccess(null, false, new BucketAcls(ALICE, ownership, list, publicIgnored));
+        return new BucketAccess(
+                null, false, new BucketAcls(ALICE, ownership, list, publicIgnored), List.of());
     }
 
     private static PolicyRequest request(Requester requester, Action action, boolean afterLookup) {
@@ -160,16 +161,17 @@ class BucketAclsTest {
     void policyOverridesAclsButCannotAllowOtherOwnersObjects() {
         Acl open = list(ALICE, Grant.ALL_USERS, Permission.FULL_CONTROL);
         BucketAcls acls = new BucketAcls(ALICE, Ownership.OBJECT_WRITER, open, false);
-        BucketAccess denied = new BucketAccess(DENY_ALL, false, acls);
+        BucketAccess denied = new BucketAccess(DENY_ALL, false, acls, List.of());
         assertThat(isAllowed(denied, BOB_REQUESTER, Action.LIST_BUCKET)).isFalse();
         assertThat(isAllowedOnObject(denied, BOB_REQUESTER, Action.GET_OBJECT, open)).isFalse();
-        assertThat(new BucketAccess(DENY_ALL, true, acls).allows(false, List.of())).isTrue();
+        assertThat(new BucketAccess(DENY_ALL, true, acls, List.of()).allows(false, List.of()))
+                .isTrue();
 
-        BucketAccess allowed = new BucketAccess(ALLOW_ALL, false, acls);
+        BucketAccess allowed = new BucketAccess(ALLOW_ALL, false, acls, List.of());
         Acl of = Acl.ofOwner("c".repeat(64));
         assertThat(isAllowedOnObject(allowed, BOB_REQUESTER, Action.GET_OBJECT, null)).isTrue();
         assertThat(isAllowedOnObject(allowed, BOB_REQUESTER, Action.GET_OBJECT, of)).isFalse();
-        BucketAccess restricted = new BucketAccess(ALLOW_ALL, true, acls);
+        BucketAccess restricted = new BucketAccess(ALLOW_ALL, true, acls, List.of());
         assertThat(isAllowedOnObject(restricted, BOB_REQUESTER, Action.GET_OBJECT, null)).isFalse();
         assertThat(isAllowed(restricted, BOB_REQUESTER, Action.LIST_BUCKET)).isTrue();
         assertThat(isAllowed(restricted, BOB_REQUESTER, Action.DELETE_BUCKET)).isFalse();

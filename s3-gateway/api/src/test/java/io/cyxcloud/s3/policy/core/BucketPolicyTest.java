@@ -393,7 +393,7 @@ class BucketPolicyTest {
     }
 
     private static BucketAccess access(@Nullable BucketPolicy policy, boolean restricted) {
-        return new BucketAccess(policy, restricted, BucketAcls.none("owner"));
+        return new BucketAccess(policy, restricted, BucketAcls.none("owner"), List.of());
     }
 
     private static PolicyRequest bobRequest(Action action, String resource) {

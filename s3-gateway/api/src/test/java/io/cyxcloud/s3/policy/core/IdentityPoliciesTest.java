@@ -21,6 +21,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class IdentityPoliciesTest {
@@ -124,10 +125,43 @@ class IdentityPoliciesTest {
                                         .replace("\"Action\"", "\"Principal\":\"*\",\"Action\"")
                                         .getBytes(StandardCharsets.UTF_8),
                                 "b");
-        return new BucketAccess(policy, false, BucketAcls.none("owner"))
+        return new BucketAccess(policy, false, BucketAcls.none("owner"), List.of())
                 .allows(
                         cells.get(0).equals("bob's"),
                         List.of(request(action, action.onObject() ? "b/k" : "b")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "*, Deny, Resource, prod/secret/*, DENIED",
+        "*, Deny, Resource, prod/other/*, ALLOWED",
+        "*, Deny, Resource, prod/*, DENIED",
+        "*, Deny, Resource, staging/secret/*, DENIED",
+        "*, Deny, Resource, other/*, ALLOWED",
+        "*, Deny, NotResource, fork/*, ALLOWED",
+        "fork/*, Deny, Resource, prod/secret/*, DENIED",
+        "fork/*, Deny, Resource, prod/secret/${aws:username}, DENIED",
+        "fork/*, Deny, Resource, prod/*, ALLOWED",
+        "f*, Deny, Resource, prod*, ALLOWED",
+        "fork/*, Deny, Resource, *, DENIED",
+        "other/*, Allow, NotResource, prod/secret/*, NO_MATCH",
+        "other/*, Allow, NotResource, prod/other/*, ALLOWED",
+        "other/*, Allow, Resource, prod/*, NO_MATCH"
+    })
+    void whatIsWithheldInASourceIsWithheldInItsFork(
+            String allowed, String effect, String element, String pattern, Verdict expected) {
+        setBobPolicies(
+                document("Allow", "s3:*", PolicyRequest.arn(allowed)),
+                document(effect, "s3:*", PolicyRequest.arn(pattern)).replace("Resource", element));
+        IdentityPolicies policies = store.ofUser("bob");
+        PolicyRequest request = request(Action.GET_OBJECT, "fork/secret/bob");
+        List<String> sources = List.of("prod", "staging");
+        assertThat(policies.evaluate(request, sources)).isEqualTo(expected);
+
+        setBobPolicies(document("Allow", "s3:*", PolicyRequest.arn("fork/*")));
+        IdentityPolicies ofKey = store.ofUser("bob").restrictedBy(List.of(policies.statements()));
+        assertThat(ofKey.evaluate(request, sources))
+                .isEqualTo(expected == Verdict.ALLOWED ? expected : Verdict.DENIED);
     }
 
     @Test
