@@ -23,4 +23,15 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-base</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><id>fixtures</id><goals><goal>test-jar</goal></goals>
+          <configuration><excludes><exclude>logback-test.xml</exclude></excludes></configuration>
+        </execution></executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -20,13 +20,13 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /** Builds in-memory backends for dispatcher tests. */
-final class MemoryBackend {
+public final class MemoryBackend {
     static final Credential ROOT = Credential.root("k", "s", "root", "root");
     static final Credential USER = Credential.user("u", "s", "u".repeat(64), "user", "user");
 
     private MemoryBackend() {}
 
-    static Backend of(Metadata metadata, Path masterKey, boolean customerKeysInClear)
+    public static Backend of(Metadata metadata, Path masterKey, boolean customerKeysInClear)
             throws IOException {
         MemoryStreams streams = new MemoryStreams();
         return new Backend(
@@ -81,7 +81,7 @@ final class MemoryBackend {
     }
 
     /** Returns a request body with the given text. */
-    static RequestBody body(String text) {
+    public static RequestBody body(String text) {
         ByteBuffer unread = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
         int length = unread.remaining();
         return new RequestBody() {

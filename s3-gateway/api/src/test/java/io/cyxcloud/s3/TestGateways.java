@@ -16,7 +16,7 @@ import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.RequestListener;
 
 /** Creates gateways without packs, the IAM API, health checks or read-through. */
-final class TestGateways {
+public final class TestGateways {
     private TestGateways() {}
 
     /** Starts a gateway that accepts only the root key. */
@@ -53,7 +53,7 @@ final class TestGateways {
     }
 
     /** Creates a dispatcher without rate limits that accepts both signature versions. */
-    static S3Dispatcher dispatcher(Addressing addressing, Backend backend) {
+    public static S3Dispatcher dispatcher(Addressing addressing, Backend backend) {
         return new S3Dispatcher(addressing, backend, null, new AccessKeyLimiter(0, 0), true);
     }
 }

@@ -1,4 +1,4 @@
-/** Handlers and background worker for S3 Inventory. */
+/** Handlers for S3 Inventory. */
 @NullMarked
 package io.cyxcloud.s3.inventory;
 

@@ -1,4 +1,4 @@
-package io.cyxcloud.s3.inventory;
+package io.cyxcloud.jobs.inventory;
 
 import io.cyxcloud.s3.inventory.core.AvroRows;
 import io.cyxcloud.s3.inventory.core.InventoryEntry;

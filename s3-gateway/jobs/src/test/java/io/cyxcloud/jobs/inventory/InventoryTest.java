@@ -1,4 +1,4 @@
-package io.cyxcloud.s3;
+package io.cyxcloud.jobs.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -14,8 +14,9 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.s3.MemoryBackend;
+import io.cyxcloud.s3.TestGateways;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
-import io.cyxcloud.s3.inventory.InventoryWriter;
 import io.cyxcloud.s3.inventory.core.BucketInventories;
 import io.cyxcloud.s3.inventory.core.InventorySchedule;
 import io.cyxcloud.s3.inventory.core.InventorySchedule.DueReport;

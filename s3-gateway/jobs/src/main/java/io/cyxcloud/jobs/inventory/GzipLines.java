@@ -1,4 +1,4 @@
-package io.cyxcloud.s3.inventory;
+package io.cyxcloud.jobs.inventory;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

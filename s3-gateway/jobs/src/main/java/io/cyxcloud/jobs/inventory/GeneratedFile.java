@@ -1,4 +1,4 @@
-package io.cyxcloud.s3.inventory;
+package io.cyxcloud.jobs.inventory;
 
 import io.cyxcloud.ingest.api.BodySource;
 import io.cyxcloud.s3.object.ObjectBodies;

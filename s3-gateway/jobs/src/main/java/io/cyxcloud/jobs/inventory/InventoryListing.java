@@ -1,4 +1,4 @@
-package io.cyxcloud.s3.inventory;
+package io.cyxcloud.jobs.inventory;
 
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.Retention;

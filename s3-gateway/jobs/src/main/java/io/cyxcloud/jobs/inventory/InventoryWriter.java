@@ -1,4 +1,4 @@
-package io.cyxcloud.s3.inventory;
+package io.cyxcloud.jobs.inventory;
 
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteCondition.IfAbsent;
