@@ -3,6 +3,7 @@ package io.cyxcloud.events.chunk;
 import io.cyxcloud.events.object.PackShape;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.FoldSettings;
 import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.StreamId;
@@ -142,15 +143,21 @@ public sealed interface StreamEvent {
      * @param offset offset of the last command that the checksum covers; -1 if there is no checksum
      * @param checksum sum of the hashes of all references and releases that the commands up to
      *     {@code offset} imply for the receiving chunk partition
+     * @param settings the partition's settings at the watermark; null before the first proposal
      */
     record ObjectWatermark(
-            int partition, int partitionCount, long watermarkMs, long offset, long checksum)
+            int partition,
+            int partitionCount,
+            long watermarkMs,
+            long offset,
+            long checksum,
+            @Nullable FoldSettings settings)
             implements StreamEvent {
         public static final long NO_CHECKSUM = -1;
 
-        /** Creates a watermark without a checksum. */
+        /** Creates a watermark without a checksum or settings. */
         public ObjectWatermark(int partition, int partitionCount, long watermarkMs) {
-            this(partition, partitionCount, watermarkMs, NO_CHECKSUM, 0);
+            this(partition, partitionCount, watermarkMs, NO_CHECKSUM, 0, null);
         }
 
         public ObjectWatermark {

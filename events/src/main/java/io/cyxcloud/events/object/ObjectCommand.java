@@ -10,6 +10,7 @@ import io.cyxcloud.events.value.CloneStep;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.FoldSettings;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.Retention;
@@ -673,6 +674,21 @@ public sealed interface ObjectCommand {
      * Advances the log time of an idle partition through its broker timestamp. Has no other effect.
      */
     record IdleTick(CommandId commandId) implements ObjectCommand {}
+
+    /**
+     * Records the configuration of a metadata instance. The partition uses the longest periods that
+     * any instance proposes.
+     *
+     * @param instance query endpoint of the sender
+     * @param departed instances that have left, whose proposals are dropped
+     */
+    record ProposeSettings(
+            CommandId commandId, String instance, FoldSettings settings, List<String> departed)
+            implements ObjectCommand {
+        public ProposeSettings {
+            departed = List.copyOf(departed);
+        }
+    }
 
     /**
      * Confirms that the brokers' clock is correct although it is far from log time, which then

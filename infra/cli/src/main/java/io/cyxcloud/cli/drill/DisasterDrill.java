@@ -23,7 +23,6 @@ import io.cyxcloud.placement.replay.ReplayStart;
 import io.cyxcloud.placement.runtime.EventIds;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.config.CyxConfig;
-import io.cyxcloud.runtime.config.sections.PlacementSection;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.runtime.pki.RootCredentials;
@@ -312,7 +311,6 @@ public final class DisasterDrill {
                         BrokerLink.access(config.kafka()),
                         new ReplayStart(Checkpoints.ofAllLogs(backup), false),
                         scratch.resolve("replayed-" + name),
-                        PlacementSection.garbage(config),
                         _ -> {})
                 .run(end);
     }

@@ -9,7 +9,6 @@ import io.cyxcloud.placement.replay.Replay;
 import io.cyxcloud.placement.replay.ReplayEnd;
 import io.cyxcloud.placement.replay.ReplayStart;
 import io.cyxcloud.runtime.config.CyxConfig;
-import io.cyxcloud.runtime.config.sections.PlacementSection;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.BrokerLink;
 import java.io.IOException;
@@ -87,7 +86,6 @@ public final class ReplayCommand implements Callable<Integer> {
                             BrokerLink.access(config.kafka()),
                             new ReplayStart(Checkpoints.ofAllLogs(backup), fromCheckpoint),
                             into,
-                            PlacementSection.garbage(config),
                             progress -> report(err, progress));
             digests = run(replay, end);
         }

@@ -300,13 +300,7 @@ class LostTailIT {
                         "--to",
                         digests.toString(),
                         "--into",
-                        attempt.resolve("stores").toString(),
-                        "--set",
-                        "history.window=" + HORIZON.toSeconds() + "s",
-                        "--set",
-                        "ingest.lease=30s",
-                        "--set",
-                        "metadata.unplacedRetention=40s");
+                        attempt.resolve("stores").toString());
         assertThat(output).contains("equal");
     }
 

@@ -77,7 +77,7 @@ final class PlacementRole {
                 membership.withDrains(
                         config.metadata().drainMin().toMillis(),
                         RegionSection.classes(config.cluster())),
-                PlacementSection.garbage(config),
+                PlacementSection.settings(config),
                 config.metadata().lifecycleDay().dividedBy(24),
                 config.metadata().downtimeMax());
     }

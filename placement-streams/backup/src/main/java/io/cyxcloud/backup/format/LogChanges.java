@@ -95,7 +95,10 @@ public final class LogChanges {
 
     static boolean isChange(Object value) {
         return switch (value) {
-            case ObjectCommand.IdleTick _, StreamEvent.ObjectWatermark _, StreamEvent.DisksDown _ ->
+            case ObjectCommand.IdleTick _,
+                    ObjectCommand.ProposeSettings _,
+                    StreamEvent.ObjectWatermark _,
+                    StreamEvent.DisksDown _ ->
                     false;
             // A rewritten backup file loses the stream that the last step knows it by.
             case ObjectCommand.CommitObject commit

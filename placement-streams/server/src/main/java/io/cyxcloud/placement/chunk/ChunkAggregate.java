@@ -52,7 +52,6 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkAggregate.class);
 
     private final FoldContext context;
-    private final GarbageLimits limits;
     private final List<Input<?, Void>> inputs;
     private final ChunkTables tables;
     private final PackTables packs;
@@ -81,7 +80,6 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
             BooleanSupplier isSweepPaused,
             Function<ChunkStatus, ChunkView> openView) {
         this.context = context;
-        this.limits = limits.garbage();
         this.inputs =
                 List.of(
                         new Input<>(
@@ -97,13 +95,13 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
                                         Topics.STREAM_EVENTS, limits::chunkPartitionCount),
                                 (event, _) -> change(() -> fold(event), List::of)));
         this.tables = new ChunkTables(context.rows());
-        this.watermarks = new ObjectWatermarks(tables);
+        this.watermarks = new ObjectWatermarks(tables, limits.garbage());
         this.references = new ReceivedReferences(context.rows(), context.evidence());
         this.disks = new DiskScanner(tables, scannedChunksPerStepMax);
-        this.packs = new PackTables(context.rows(), this.limits);
-        this.copies = new CopyTables(context.rows(), tables, this.limits);
-        this.trims = new TrimScan(context.rows(), tables, packs, this.limits);
-        this.quorums = new QuorumWatch(tables, this, this.limits);
+        this.packs = new PackTables(context.rows(), watermarks::limits);
+        this.copies = new CopyTables(context.rows(), tables, watermarks::limits);
+        this.trims = new TrimScan(context.rows(), tables, packs, watermarks::limits);
+        this.quorums = new QuorumWatch(tables, this);
         this.view = openView.apply(this);
         this.sweepPunctuator =
                 context.punctuator(
@@ -131,19 +129,24 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     }
 
     @Override
+    public GarbageLimits limits() {
+        return watermarks.limits();
+    }
+
+    @Override
     public boolean isSwept() {
         return isDeletionHeld() || !(trims.isPending() || tables.hasDue(watermarks.timeMs()));
     }
 
     @Override
     public boolean isGarbage(StreamRow stream) {
-        return !isDeletionHeld() && StreamFold.isGarbage(stream, logMs, limits);
+        return !isDeletionHeld() && StreamFold.isGarbage(stream, logMs, limits());
     }
 
     private Change<Void> decidePlacement(PlacementEvent event, InputRecord at) {
         return change(
                 event instanceof PlacementEvent.Reencoding step
-                        ? GenerationDecider.decide(tables, step, limits)
+                        ? GenerationDecider.decide(tables, step, limits())
                         : List.of(decider().decide(tables, event)),
                 at);
     }
@@ -156,8 +159,8 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     private void fold(StreamEvent event) {
         switch (event) {
             case ObjectWatermark watermark -> {
-                if (references.accepts(watermark)) {
-                    watermarks.apply(watermark);
+                if (references.accepts(watermark) && watermarks.apply(watermark)) {
+                    trims.restart();
                 }
             }
             case DisksDown disksDown -> disks.apply(disksDown);
@@ -191,7 +194,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
         }
         var decider =
                 new GarbageDecider(
-                        limits,
+                        limits(),
                         disks.unavailable(),
                         watermarks.sweepTimeMs(wallClockMs),
                         watermarks.timeMs(),
@@ -283,7 +286,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     }
 
     private ChunkDecider decider() {
-        return new ChunkDecider(limits, disks.unavailable(), trims.latest(), watermarks.timeMs());
+        return new ChunkDecider(limits(), disks.unavailable(), trims.latest(), watermarks.timeMs());
     }
 
     private ChunkOutputs newOutputs() {

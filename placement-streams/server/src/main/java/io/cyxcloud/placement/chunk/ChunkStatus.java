@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.chunk.core.StreamFold;
 import io.cyxcloud.placement.chunk.core.UnavailableDisks;
 import io.cyxcloud.placement.row.StreamRow;
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 public interface ChunkStatus {
     /** Returns the down and draining disks. Thread-safe. */
     UnavailableDisks unavailable();
+
+    /** Returns the limits in effect. Thread-safe. */
+    GarbageLimits limits();
 
     /**
      * Returns whether garbage collection has done all the work that the folded records make due.

@@ -33,7 +33,6 @@ import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,10 +46,9 @@ public final class ChunkView implements PartitionView {
     private final OpenPartition<Void> open;
     private final OpenPartition<Void> shardEvents;
     private final Rows rows;
-    private final long horizonMs;
+    private final ChunkStatus status;
     private final PartitionDigester digests;
     private final CachedRowCounter<List<ChunkCount>> counts;
-    private final Supplier<UnavailableDisks> unavailable;
 
     /**
      * A purge waits for the packs with a member that was removed before this time, Unix ms. It only
@@ -66,22 +64,19 @@ public final class ChunkView implements PartitionView {
      *
      * @param open tracks the applied offset of placements
      * @param shardEvents tracks the applied offset of shard events
-     * @param horizonMs the history window
      */
     public ChunkView(
             OpenPartition<Void> open,
             OpenPartition<Void> shardEvents,
             Rows rows,
-            long horizonMs,
             ChunkStatus status) {
-        this.horizonMs = horizonMs;
+        this.status = status;
         this.open = open;
         this.shardEvents = shardEvents;
         this.rows = rows;
         this.digests =
                 new PartitionDigester(
                         MetadataTable.CHUNKS, open, rows, new ChunkDigestFilter(), status::isSwept);
-        this.unavailable = status::unavailable;
         this.counts =
                 new CachedRowCounter<>(
                         open, rows, 'c', () -> new ChunkRowCounter(rows, status, disks));
@@ -125,15 +120,16 @@ public final class ChunkView implements PartitionView {
 
     /** Returns a page of the packs to compact. */
     public PacksResponse packs(FindPacks find) {
-        return open.read(
-                () -> new PackScan(rows).packs(find, horizonMs, purgedMs, unavailable.get()));
+        return open.read(() ->
+                new PackScan(rows)
+                        .packs(find, status.limits().horizonMs(), purgedMs, status.unavailable()));
     }
 
     /** Returns the streams that a purge must wait for. */
     public RemnantsResponse remnants(FindRemnants find) {
         return open.readAtomically(() -> {
             long trimmedMs = Math.min(new PackScan(rows).trimmedMs(), find.purgeMs());
-            long expiredMs = Math.max(find.purgeMs() - horizonMs, trimmedMs);
+            long expiredMs = Math.max(find.purgeMs() - status.limits().horizonMs(), trimmedMs);
             purgedMs = expiredMs;
             return new RemnantScan(
                             rows, new RemnantRules(find.purgeMs(), expiredMs, find.leaseEndMs()))
@@ -143,7 +139,8 @@ public final class ChunkView implements PartitionView {
 
     /** Returns a page of the purged objects whose bytes a copy keeps. */
     public SharedPurgesResponse sharedPurges(FindSharedPurges find) {
-        return open.readAtomically(() -> new SharedPurgeScan(rows, horizonMs).find(find));
+        return open.readAtomically(
+                () -> new SharedPurgeScan(rows, status.limits().horizonMs()).find(find));
     }
 
     /** Returns a page of the members of some packs. */
@@ -180,7 +177,7 @@ public final class ChunkView implements PartitionView {
     }
 
     private List<ChunkLocation> locate(StreamId stream, int first, int count) {
-        UnavailableDisks unavailableNow = unavailable.get();
+        UnavailableDisks unavailableNow = status.unavailable();
         int last = (int) Math.min(Integer.MAX_VALUE, (long) first + count - 1);
         List<ChunkLocation> found = new ArrayList<>();
         rows.scan(

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
@@ -33,12 +34,12 @@ final class CopyTables {
 
     private final Rows rows;
     private final ChunkTables tables;
-    private final GarbageLimits limits;
+    private final Supplier<GarbageLimits> limits;
 
     /** A lower bound on all removal times, so that scans skip the entries dropped earlier. */
     private long oldestMs;
 
-    CopyTables(Rows rows, ChunkTables tables, GarbageLimits limits) {
+    CopyTables(Rows rows, ChunkTables tables, Supplier<GarbageLimits> limits) {
         this.rows = rows;
         this.tables = tables;
         this.limits = limits;
@@ -51,7 +52,7 @@ final class CopyTables {
         if (StreamFold.isOutdated(row, event)) {
             return row;
         }
-        StreamRow after = StreamFold.apply(row, event, limits);
+        StreamRow after = StreamFold.apply(row, event, limits.get());
         if (event instanceof StreamReleased released
                 && released.object() != null
                 && after.phase() == StreamPhase.KEPT) {
@@ -68,7 +69,7 @@ final class CopyTables {
 
     /** Returns false if {@link #expire} is known to have nothing to do at a log time. */
     boolean mayHaveExpired(long nowMs) {
-        return oldestMs <= nowMs - limits.horizonMs();
+        return oldestMs <= nowMs - limits.get().horizonMs();
     }
 
     /** Drops some of the copies that have left the history window at a log time in Unix ms. */
@@ -84,7 +85,7 @@ final class CopyTables {
                 StoreKeys.after(StoreKeys.table('G')),
                 (key, _) -> {
                     long removedMs = CopyKeys.expiryRemovedMs(key);
-                    if (removedMs > nowMs - limits.horizonMs()
+                    if (removedMs > nowMs - limits.get().horizonMs()
                             || expired.size() == EXPIRED_PER_STEP_MAX) {
                         oldestMs = removedMs;
                         return false;
@@ -155,6 +156,7 @@ final class CopyTables {
                     releasedMs[0] = CopyKeys.removedMs(key);
                     return false;
                 });
-        return StreamFold.withCopies(row, row.sharing().copyCount() + added, releasedMs[0], limits);
+        return StreamFold.withCopies(
+                row, row.sharing().copyCount() + added, releasedMs[0], limits.get());
     }
 }

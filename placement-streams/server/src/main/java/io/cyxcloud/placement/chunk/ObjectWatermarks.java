@@ -1,8 +1,11 @@
 package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
+import io.cyxcloud.events.value.FoldSettings;
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.row.WatermarkRow;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The watermarks of all object partitions as seen by one chunk partition. Confined to the task's
@@ -10,11 +13,15 @@ import io.cyxcloud.placement.row.WatermarkRow;
  */
 final class ObjectWatermarks {
     private final ChunkTables tables;
+    private final GarbageLimits initial;
+    private volatile GarbageLimits limits;
     private long timeMs;
     private long highestMs;
 
-    ObjectWatermarks(ChunkTables tables) {
+    ObjectWatermarks(ChunkTables tables, GarbageLimits initial) {
         this.tables = tables;
+        this.initial = initial;
+        this.limits = initial;
         load();
     }
 
@@ -48,26 +55,44 @@ final class ObjectWatermarks {
         return PartitionClock.agree(nowMs, timeMs) && PartitionClock.agree(nowMs, highestMs);
     }
 
-    void apply(ObjectWatermark watermark) {
-        WatermarkRow before = tables.watermark(watermark.partition());
+    /**
+     * Returns the limits that keep what any object partition kept at its watermark. Thread-safe.
+     */
+    GarbageLimits limits() {
+        return limits;
+    }
+
+    /** Stores a watermark, and returns whether it has changed the {@link #limits}. */
+    boolean apply(ObjectWatermark watermark) {
+        GarbageLimits before = limits;
+        var row =
+                new WatermarkRow(
+                        watermark.partitionCount(), watermark.watermarkMs(), watermark.settings());
         // A watermark decreases after a confirmed backward jump. A lower one only delays deletion.
-        if (before == null || before.watermarkMs() != watermark.watermarkMs()) {
-            tables.putWatermark(
-                    watermark.partition(),
-                    new WatermarkRow(watermark.partitionCount(), watermark.watermarkMs()));
+        if (!row.equals(tables.watermark(watermark.partition()))) {
+            tables.putWatermark(watermark.partition(), row);
             load();
         }
+        return !limits.equals(before);
     }
 
     private void load() {
         WatermarkRow first = tables.watermark(0);
         timeMs = first == null ? 0 : first.watermarkMs();
         highestMs = timeMs;
+        FoldSettings merged = settingsOf(first);
         for (int partition = 1; first != null && partition < first.partitionCount(); partition++) {
             WatermarkRow row = tables.watermark(partition);
             long upToMs = row == null ? 0 : row.watermarkMs();
             timeMs = Math.min(timeMs, upToMs);
             highestMs = Math.max(highestMs, upToMs);
+            // Nothing is deleted while a watermark is missing.
+            merged = row == null ? merged : merged.merge(settingsOf(row));
         }
+        limits = merged.equals(initial.settings()) ? initial : GarbageLimits.of(merged);
+    }
+
+    private FoldSettings settingsOf(@Nullable WatermarkRow row) {
+        return row == null || row.settings() == null ? initial.settings() : row.settings();
     }
 }

@@ -18,6 +18,7 @@ import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +30,9 @@ final class PackTables {
     static final AvroCodec<PackMemberRow> MEMBER = AvroCodec.strict(PackMemberRow.class);
 
     private final Rows rows;
-    private final GarbageLimits limits;
+    private final Supplier<GarbageLimits> limits;
 
-    PackTables(Rows rows, GarbageLimits limits) {
+    PackTables(Rows rows, Supplier<GarbageLimits> limits) {
         this.rows = rows;
         this.limits = limits;
     }
@@ -57,7 +58,7 @@ final class PackTables {
                 };
         return pack == null
                 ? row
-                : settle(event.stream(), StreamFold.apply(row, event, limits), pack, trims);
+                : settle(event.stream(), StreamFold.apply(row, event, limits.get()), pack, trims);
     }
 
     /** Returns the row of a pack with the trims applied. */
@@ -76,7 +77,7 @@ final class PackTables {
                         return isTrimmed;
                     });
         }
-        return PackFold.settled(row, pack, removedMs[0], trims, limits);
+        return PackFold.settled(row, pack, removedMs[0], trims, limits.get());
     }
 
     private @Nullable PackRow reference(@Nullable PackRow pack, PackReferenced event) {

@@ -7,7 +7,6 @@ import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
 import io.cyxcloud.placement.chunk.core.ChunkState.Chunk;
 import io.cyxcloud.placement.chunk.core.CommittedChunks;
 import io.cyxcloud.placement.chunk.core.GarbageDecider;
-import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.chunk.core.StreamFold;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.StreamRow;
@@ -48,7 +47,6 @@ final class QuorumWatch {
 
     private final ChunkTables tables;
     private final ChunkStatus status;
-    private final GarbageLimits limits;
 
     /** The {@link #watchedMs} at which each chunk began to wait, oldest first. */
     private final SequencedMap<ChunkId, Long> waiting = new LinkedHashMap<>();
@@ -62,10 +60,9 @@ final class QuorumWatch {
     private long lastStepMs;
     private boolean isCatchingUp;
 
-    QuorumWatch(ChunkTables tables, ChunkStatus status, GarbageLimits limits) {
+    QuorumWatch(ChunkTables tables, ChunkStatus status) {
         this.tables = tables;
         this.status = status;
-        this.limits = limits;
     }
 
     boolean hasWaiting() {
@@ -115,7 +112,7 @@ final class QuorumWatch {
             return;
         }
         // Later entries are deletions. The factor allows for a clock that is behind the log's.
-        Bytes end = ChunkKeys.dueBefore(wallClockMs + 2 * limits.checkAfterMs());
+        Bytes end = ChunkKeys.dueBefore(wallClockMs + 2 * status.limits().checkAfterMs());
         int budget = CHUNKS_PER_STEP_MAX;
         while (scanEnd != null && budget > 0 && waiting.size() <= WAITING_MAX / 2) {
             Bytes key = tables.lastDueBefore(scanEnd.compareTo(end) < 0 ? scanEnd : end);

@@ -9,6 +9,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
 import io.cyxcloud.placement.api.query.MetadataResponse.RemnantsResponse;
 import io.cyxcloud.placement.api.query.Remnant;
 import io.cyxcloud.placement.api.query.RemnantKind;
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.chunk.core.RemnantRules;
 import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.store.Rows;
@@ -41,7 +42,8 @@ final class RemnantScan {
     RemnantScan(Rows rows, RemnantRules rules) {
         this.rows = rows;
         this.rules = rules;
-        this.watermarkMs = new ObjectWatermarks(new ChunkTables(rows)).timeMs();
+        this.watermarkMs =
+                new ObjectWatermarks(new ChunkTables(rows), GarbageLimits.DEFAULT).timeMs();
     }
 
     RemnantsResponse find(FindRemnants find) {

@@ -13,6 +13,7 @@ import io.cyxcloud.placement.store.StoreKeys;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -33,11 +34,11 @@ final class TrimScan {
     private final Rows rows;
     private final ChunkTables tables;
     private final PackTables packs;
-    private final GarbageLimits limits;
+    private final Supplier<GarbageLimits> limits;
     private final Map<Integer, HistoryTrimmed> trims = new HashMap<>();
     private @Nullable Bytes cursor;
 
-    TrimScan(Rows rows, ChunkTables tables, PackTables packs, GarbageLimits limits) {
+    TrimScan(Rows rows, ChunkTables tables, PackTables packs, Supplier<GarbageLimits> limits) {
         this.limits = limits;
         this.packs = packs;
         this.rows = rows;
@@ -64,6 +65,11 @@ final class TrimScan {
         }
         trims.put(trim.partition(), trim);
         rows.put(TRIM, ChunkKeys.trim(trim.partition()), trim);
+        restart();
+    }
+
+    /** Starts the scan again. It also moves the due times to the current history window. */
+    void restart() {
         rows.mark(ChunkKeys.trimScan());
         cursor = ChunkKeys.dueBefore(0);
     }
@@ -89,7 +95,8 @@ final class TrimScan {
                     stream,
                     row,
                     pack == null
-                            ? StreamFold.trimmed(row, trims, limits)
+                            ? StreamFold.trimmed(
+                                    StreamFold.rescheduled(row, limits.get()), trims, limits.get())
                             : packs.settle(stream, row, pack, trims));
         }
     }

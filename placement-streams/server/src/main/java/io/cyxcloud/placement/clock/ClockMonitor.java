@@ -59,7 +59,6 @@ public final class ClockMonitor {
 
     private final ServedPartitions served;
     private final CommandLog log;
-    private final long shortJumpMsMax;
     private final long downtimeMsMax;
     private final Map<Integer, Long> firstServedNs = new HashMap<>();
     private final Map<Integer, Sent> lastSent = new HashMap<>();
@@ -67,14 +66,11 @@ public final class ClockMonitor {
     /**
      * Creates a monitor.
      *
-     * @param horizonMs the history window; a short jump expires at most half of it
      * @param downtimeMax the longest jump that counts as downtime
      */
-    public ClockMonitor(
-            ServedPartitions served, CommandLog log, long horizonMs, Duration downtimeMax) {
+    public ClockMonitor(ServedPartitions served, CommandLog log, Duration downtimeMax) {
         this.served = served;
         this.log = log;
-        this.shortJumpMsMax = Math.min(SHORT_JUMP_MS_MAX, horizonMs / 2);
         this.downtimeMsMax = downtimeMax.toMillis();
     }
 
@@ -92,7 +88,8 @@ public final class ClockMonitor {
         for (int partition : served.applied(MetadataTable.OBJECTS).keySet()) {
             long nowNs = System.nanoTime();
             long servedNs = nowNs - firstServedNs.computeIfAbsent(partition, _ -> nowNs);
-            decide(served.object(partition).clock(), nowMs, Duration.ofNanos(servedNs))
+            var view = served.object(partition);
+            decide(view.clock(), view.horizonMs(), nowMs, Duration.ofNanos(servedNs))
                     .ifPresent(command -> send(partition, command, nowMs));
         }
     }
@@ -100,9 +97,11 @@ public final class ClockMonitor {
     /**
      * Returns the command that a partition needs.
      *
+     * @param horizonMs the history window; a short jump expires at most half of it
      * @param servedFor the time since this process first served it, on the monotonic clock
      */
-    Optional<ObjectCommand> decide(PartitionClock clock, long nowMs, Duration servedFor) {
+    Optional<ObjectCommand> decide(
+            PartitionClock clock, long horizonMs, long nowMs, Duration servedFor) {
         long skewMs = Math.abs(clock.brokerMs() - nowMs);
         long jumpMs = clock.row().offsetMs();
         if (skewMs > (jumpMs == 0 ? IDLE_MS_MAX : SKEW_MS_MAX)) {
@@ -112,7 +111,7 @@ public final class ClockMonitor {
                 jumpMs <= downtimeMsMax
                         && servedFor.compareTo(STARTUP) <= 0
                         && clock.timeMs() - clock.row().sinceMs() <= DOWNTIME_AGE_MS_MAX;
-        return jumpMs > 0 && (jumpMs <= shortJumpMsMax || isDowntime)
+        return jumpMs > 0 && (jumpMs <= Math.min(SHORT_JUMP_MS_MAX, horizonMs / 2) || isDowntime)
                 ? Optional.of(new ConfirmTime(new CommandId(UUID.randomUUID()), nowMs))
                 : Optional.empty();
     }

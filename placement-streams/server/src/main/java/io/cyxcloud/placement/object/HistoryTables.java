@@ -1,10 +1,12 @@
 package io.cyxcloud.placement.object;
 
+import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.row.ProposalsRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.ByteBuffer;
@@ -30,6 +32,7 @@ public final class HistoryTables {
     static final int EXPIRED_PER_TICK_MAX = 5_000;
 
     private static final long UNKNOWN = -1;
+    private static final AvroCodec<ProposalsRow> PROPOSALS = AvroCodec.strict(ProposalsRow.class);
 
     private final Rows rows;
     private long oldestMs = UNKNOWN;
@@ -230,8 +233,8 @@ public final class HistoryTables {
 
     /**
      * Returns the log time from which the history is complete in Unix ms, or 0 if nothing was ever
-     * dropped. It may be later than the configured window implies, because a shorter window may
-     * have deleted streams earlier.
+     * dropped. It may be later than the current window implies, because a shorter window may have
+     * deleted streams earlier.
      */
     long completeFromMs() {
         return Math.max(time(ObjectKeys.expiredBefore()), time(ObjectKeys.trimmedBefore()));
@@ -271,6 +274,15 @@ public final class HistoryTables {
             copyFenceMs = time(ObjectKeys.copyFence());
         }
         return copyFenceMs;
+    }
+
+    ProposalsRow proposals() {
+        ProposalsRow row = rows.find(PROPOSALS, ObjectKeys.proposals());
+        return row == null ? ProposalsRow.EMPTY : row;
+    }
+
+    void store(ProposalsRow proposals) {
+        rows.put(PROPOSALS, ObjectKeys.proposals(), proposals);
     }
 
     private long time(Bytes key) {

@@ -10,16 +10,20 @@ import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
 import io.cyxcloud.events.object.ObjectCommand.ChangeClone;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.ProposeSettings;
 import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.ObjectPurged;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.CopyLease;
+import io.cyxcloud.events.value.FoldSettings;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.clock.core.SenderTime;
 import io.cyxcloud.placement.object.core.ClaimDecider;
@@ -30,6 +34,7 @@ import io.cyxcloud.placement.object.core.ObjectFold;
 import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.object.core.PurgeDecider;
 import io.cyxcloud.placement.object.core.StreamLease;
+import io.cyxcloud.placement.row.ProposalsRow;
 import io.cyxcloud.placement.runtime.Aggregate;
 import io.cyxcloud.placement.runtime.Change;
 import io.cyxcloud.placement.runtime.EmittedOffsets;
@@ -44,6 +49,7 @@ import io.cyxcloud.placement.runtime.core.Decision;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.streams.processor.Cancellable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +72,15 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
             ObjectState before,
             List<ObjectEvent> events,
             ObjectReply reply,
-            CommandEffects effects) {}
+            CommandEffects effects,
+            boolean changesSettings) {
+        /** Returns whether the command ends the leases of the copies in flight. */
+        boolean isFence() {
+            return changesSettings
+                    || command instanceof TrimHistory
+                    || command instanceof AdvancePurge;
+        }
+    }
 
     private final FoldContext context;
     private final FoldLimits limits;
@@ -80,6 +94,8 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private final Restores restores;
     private final SentReferences references;
     private EmittedOffsets.@Nullable Origin lastNotified;
+    private GarbageLimits garbage;
+    private Cancellable ticks;
     private long lastWatermarkMs;
     private long idleSinceMs;
 
@@ -95,8 +111,8 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         this.restores = new Restores(tables.versions(), tables.clones());
         this.clocks = new ClockTable(context.rows(), view.open());
         this.references = new SentReferences(context.rows(), limits.chunkPartitionCount());
-        context.schedule(
-                Duration.ofMillis(limits.garbage().watermarkIntervalMs()), this::sendTickWhenIdle);
+        this.garbage = garbageOf(history.proposals());
+        this.ticks = scheduleTicks();
         if (view.open().applied() >= 0) {
             // The resulting watermark lets the chunk partitions verify their references.
             limits.sendIdleTick().accept(context.partition());
@@ -161,24 +177,41 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         List<ObjectEvent> events = decision.events();
         ObjectState before = tables.withRemovedAnnotations(command, loaded, events);
 
+        boolean changesSettings =
+                command instanceof ProposeSettings proposal
+                        && !garbageOf(history.proposals().apply(proposal)).equals(garbage);
         Decided decided =
-                new Decided(command, writer, at, clock, before, events, decision.reply(), effects);
+                new Decided(
+                        command,
+                        writer,
+                        at,
+                        clock,
+                        before,
+                        events,
+                        decision.reply(),
+                        effects,
+                        changesSettings);
         return new Change<>(
                 sent.commandId(), decision.reply(), () -> store(decided), () -> outputs(decided));
     }
 
-    /** Rejects data whose lease has ended. */
+    /**
+     * Rejects data whose lease has ended. The current window cuts short a lease that was granted
+     * under a longer one.
+     */
     private Decision<ObjectEvent, ObjectReply> guard(
             Decision<ObjectEvent, ObjectReply> decision,
             ObjectCommand command,
             PartitionClock clock) {
         long leaseMs = clock.leaseMs(command);
-        long fenceMs = history.copyFenceMs() - clock.row().shiftMs();
+        long fenceMs =
+                Math.max(
+                        history.copyFenceMs() - clock.row().shiftMs(),
+                        clock.timeMs() - CopyLease.durationMs(garbage.horizonMs()));
+        long keptMs = Math.min(garbage.horizonMs(), clock.historyMs() - history.trimmedBeforeMs());
         Decision<ObjectEvent, ObjectReply> guarded =
                 StreamLease.guardRestore(
-                        StreamLease.guard(decision, command, leaseMs),
-                        command,
-                        history.trimmedBeforeMs() - clock.historyMs() + leaseMs);
+                        StreamLease.guard(decision, command, leaseMs), command, leaseMs - keptMs);
         return StreamLease.guardCopy(
                 StreamLease.guardRestoredPack(guarded, command, clock.timeMs(), fenceMs),
                 command,
@@ -195,17 +228,43 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         references.add(effects.streamEvents());
         // Write the time before the rows that depend on it. Readers use the opposite order.
         clocks.store(decided.clock());
+        if (command instanceof ProposeSettings proposal) {
+            storeSettings(history.proposals().apply(proposal), historyMs);
+        }
         if (command instanceof TrimHistory trim) {
             history.trim(historyMs - trim.keepMs());
         }
-        if (isFence(command)) {
+        if (decided.isFence()) {
             history.fenceCopies(historyMs);
         }
         history.expire(
-                historyMs - limits.garbage().horizonMs(),
-                command instanceof IdleTick || isFence(command)
+                historyMs - garbage.horizonMs(),
+                command instanceof IdleTick || decided.isFence()
                         ? HistoryTables.EXPIRED_PER_TICK_MAX
                         : HistoryTables.EXPIRED_PER_COMMAND_MAX);
+    }
+
+    private void storeSettings(ProposalsRow proposals, long historyMs) {
+        GarbageLimits before = garbage;
+        garbage = garbageOf(proposals);
+        if (garbage.horizonMs() > before.horizonMs()) {
+            // The chunk partitions may have deleted everything that has left the shorter window.
+            history.trim(historyMs - before.horizonMs());
+        }
+        history.store(proposals);
+        if (garbage.watermarkIntervalMs() != before.watermarkIntervalMs()) {
+            ticks.cancel();
+            ticks = scheduleTicks();
+        }
+    }
+
+    private GarbageLimits garbageOf(ProposalsRow proposals) {
+        return proposals.settings().map(GarbageLimits::of).orElse(limits.garbage());
+    }
+
+    private Cancellable scheduleTicks() {
+        return context.schedule(
+                Duration.ofMillis(garbage.watermarkIntervalMs()), this::sendTickWhenIdle);
     }
 
     private void storeForPurges(Decided decided, CommandTimestamp at) {
@@ -237,23 +296,18 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
             outputs.addAll(notifications(command, decided));
         }
         long timeMs = decided.clock().timeMs();
-        if (isFence(decided.command())) {
+        if (decided.isFence()) {
             // Its checksum lets the chunk partitions detect a lost reference before they delete.
             lastWatermarkMs = 0;
         }
         outputs.addAll(watermarks(timeMs, decided.at()));
-        if (decided.command() instanceof TrimHistory) {
+        if (decided.command() instanceof TrimHistory || decided.changesSettings()) {
             outputs.add(trim(decided, 0));
         }
         if (decided.command() instanceof AdvancePurge purge) {
             outputs.add(trim(decided, Math.min(purge.backedUpMs(), timeMs)));
         }
         return outputs;
-    }
-
-    /** Returns whether the command ends the leases of the copies in flight. */
-    private static boolean isFence(ObjectCommand command) {
-        return command instanceof TrimHistory || command instanceof AdvancePurge;
     }
 
     private static List<Output> streamEvents(List<StreamEvent> events, InputRecord at) {
@@ -309,10 +363,11 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
 
     /** Returns this partition's watermark for each chunk partition, if a broadcast is due. */
     private List<Output> watermarks(long timeMs, InputRecord at) {
-        if (Math.abs(timeMs - lastWatermarkMs) < limits.garbage().watermarkIntervalMs()) {
+        if (Math.abs(timeMs - lastWatermarkMs) < garbage.watermarkIntervalMs()) {
             return List.of();
         }
         lastWatermarkMs = timeMs;
+        FoldSettings settings = history.proposals().settings().orElse(null);
         byte[] key = RecordKeys.ofText("folded-" + at.partition());
         List<Output> outputs = new ArrayList<>();
         for (int to = 0; to < limits.chunkPartitionCount(); to++) {
@@ -322,7 +377,8 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
                             limits.objectPartitionCount(),
                             timeMs,
                             at.offset(),
-                            references.checksum(to));
+                            references.checksum(to),
+                            settings);
             outputs.add(STREAM_EVENTS.record(new SinkKey(to, key), watermark, at.timestampMs()));
         }
         return outputs;
@@ -332,7 +388,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
      * Appends an idle tick. Log time advances only with commands and would otherwise stand still.
      */
     private void sendTickWhenIdle(long nowMs) {
-        if (nowMs - idleSinceMs >= limits.garbage().watermarkIntervalMs()) {
+        if (nowMs - idleSinceMs >= garbage.watermarkIntervalMs()) {
             idleSinceMs = nowMs;
             limits.sendIdleTick().accept(context.partition());
         }

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * 'G'  bucket(16)                                 highest epoch of the claims in 'c', if any exist
  * 'K'                                             log time's distance from the brokers' clock
  * 'L'  bucket(16)                                 lifecycle configuration
+ * 'M'                                             settings that the instances have proposed
  * 'N'  bucket(16)                                 notification configuration
  * 'P'  bucket(16)                                 totals of 'Q' and 'Z'
  * 'Q'  bucket(16) escaped-key sequence(8)         time from which a version awaits replication
@@ -90,6 +91,10 @@ final class ObjectKeys {
     private static final int SEQUENCE_BYTES = 8;
 
     private ObjectKeys() {}
+
+    static Bytes proposals() {
+        return new KeyBuilder('M').key();
+    }
 
     static Bytes clock() {
         return new KeyBuilder('K').key();

@@ -20,6 +20,7 @@ import io.cyxcloud.events.object.ObjectCommand.ForClone;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.ProposeSettings;
 import io.cyxcloud.events.object.ObjectCommand.ReleaseClaims;
 import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
@@ -107,6 +108,7 @@ public final class ObjectTables {
                     TrimHistory _,
                     AdvancePurge _,
                     ConfirmTime _,
+                    ProposeSettings _,
                     ReleaseClaims _ ->
                     ObjectState.EMPTY;
         };
@@ -214,6 +216,7 @@ public final class ObjectTables {
                     IdleTick _,
                     AdvancePurge _,
                     ConfirmTime _,
+                    ProposeSettings _,
                     TrimHistory _ ->
                     List.of();
         };

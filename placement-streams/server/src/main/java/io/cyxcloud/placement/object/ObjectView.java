@@ -6,6 +6,7 @@ import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.FoldSettings;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
@@ -47,6 +48,7 @@ import io.cyxcloud.placement.lifecycle.core.Expirations;
 import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.row.CloneBaseRow;
 import io.cyxcloud.placement.row.FenceRow;
+import io.cyxcloud.placement.row.ProposalsRow;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.PartitionDigester;
@@ -64,17 +66,18 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectView implements PartitionView {
     private final OpenPartition<ObjectReply> open;
     private final Rows rows;
-    private final long horizonMs;
+    private final long initialHorizonMs;
     private final ObjectTables tables;
     private final ObjectScan scan;
     private final CloneScan inherited;
     private final PartitionDigester digests;
     private final CachedRowCounter<List<ObjectCount>> counts;
 
-    public ObjectView(OpenPartition<ObjectReply> open, Rows rows, long horizonMs, int rowsAsOfMax) {
+    public ObjectView(
+            OpenPartition<ObjectReply> open, Rows rows, long initialHorizonMs, int rowsAsOfMax) {
         this.open = open;
         this.rows = rows;
-        this.horizonMs = horizonMs;
+        this.initialHorizonMs = initialHorizonMs;
         this.tables = new ObjectTables(rows);
         this.scan = new ObjectScan(rows, rowsAsOfMax);
         this.inherited = new CloneScan(rows, Math.min(rowsAsOfMax, CloneScan.ROWS_MAX));
@@ -135,7 +138,7 @@ public final class ObjectView implements PartitionView {
             return new Lookup(
                     found,
                     found instanceof ObjectRow row && row.version().body() instanceof Streamed
-                            ? CopyLease.startingAt(ClockTable.read(rows).timeMs(), horizonMs)
+                            ? CopyLease.startingAt(ClockTable.read(rows).timeMs(), readHorizonMs())
                             : null);
         });
     }
@@ -182,9 +185,22 @@ public final class ObjectView implements PartitionView {
         return open.readAtomically(() -> ClockTable.read(rows));
     }
 
-    /** Returns the configured history window in ms. */
+    /** Returns the history window in effect, in ms. */
     public long horizonMs() {
-        return horizonMs;
+        return open.read(this::readHorizonMs);
+    }
+
+    private long readHorizonMs() {
+        return tables.versions()
+                .history()
+                .proposals()
+                .settings()
+                .map(FoldSettings::historyWindowMs)
+                .orElse(initialHorizonMs);
+    }
+
+    public ProposalsRow proposals() {
+        return open.read(() -> tables.versions().history().proposals());
     }
 
     /** Returns the range of log time for which this partition can serve as-of reads. */
@@ -192,6 +208,7 @@ public final class ObjectView implements PartitionView {
         return open.read(() -> {
             long shiftMs = ClockTable.read(rows).row().shiftMs();
             long logMs = rows.timeMs();
+            long horizonMs = readHorizonMs(); // A longer window is written after its cutoff.
             long completeFromMs = tables.versions().history().completeFromMs();
             long fromMs = logMs - horizonMs; // Negative if the partition was never written to.
             return new PartitionHistory(
@@ -238,7 +255,9 @@ public final class ObjectView implements PartitionView {
         boolean hasExpired =
                 find.checkHistory()
                         && open.read(() ->
-                                tables.versions().history().hasExpired(rows.timeMs() - horizonMs));
+                                tables.versions()
+                                        .history()
+                                        .hasExpired(rows.timeMs() - readHorizonMs()));
         return open.readAtomically(
                 () -> new PurgeTables(rows).pending(find.countMax(), logMs, hasExpired));
     }
@@ -268,7 +287,7 @@ public final class ObjectView implements PartitionView {
 
     public @Nullable DeletedVersion deletedVersion(FindDeletedVersion find) {
         DeletionScan deletions = deletionsFrom(find.fromMs());
-        return open.readAtomically(() -> deletions.version(find, horizonMs));
+        return open.readAtomically(() -> deletions.version(find, readHorizonMs()));
     }
 
     public List<Long> deletionTimesMs(BucketId bucket) {

@@ -59,26 +59,20 @@ public final class Replay {
     private final KafkaAccess kafka;
     private final ReplayStart start;
     private final Path directory;
-    private final GarbageLimits garbage;
     private final Consumer<Progress> reports;
 
     /**
      * Creates a replay.
      *
      * @param directory the directory for the stores; must be empty or absent
-     * @param garbage the garbage collection limits of the live instances
      * @param reports receives progress about once per second and at the end of each table
      */
     public Replay(
-            KafkaAccess kafka,
-            ReplayStart start,
-            Path directory,
-            GarbageLimits garbage,
-            Consumer<Progress> reports) {
+            KafkaAccess kafka, ReplayStart start, Path directory, Consumer<Progress> reports) {
+
         this.kafka = kafka;
         this.start = start;
         this.directory = directory;
-        this.garbage = garbage;
         this.reports = reports;
     }
 
@@ -120,7 +114,7 @@ public final class Replay {
         FoldLimits limits =
                 new FoldLimits(
                         MembershipLimits.DEFAULT,
-                        garbage,
+                        GarbageLimits.DEFAULT,
                         reader.partitions(AggregateKind.OBJECTS.inputs().getFirst()).size(),
                         reader.partitions(AggregateKind.CHUNKS.inputs().getFirst()).size(),
                         _ -> {});

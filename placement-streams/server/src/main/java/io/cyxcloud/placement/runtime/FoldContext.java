@@ -5,6 +5,7 @@ import io.cyxcloud.placement.store.Rows;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import org.apache.kafka.streams.processor.Cancellable;
 import org.apache.kafka.streams.processor.PunctuationType;
 import org.apache.kafka.streams.processor.Punctuator;
 import org.apache.kafka.streams.processor.api.ProcessingContext;
@@ -54,8 +55,8 @@ public final class FoldContext {
     }
 
     /** Runs a step at a fixed interval until the task closes. It receives the wall-clock time. */
-    public void schedule(Duration interval, Punctuator step) {
-        var _ = task.schedule(interval, PunctuationType.WALL_CLOCK_TIME, step);
+    public Cancellable schedule(Duration interval, Punctuator step) {
+        return task.schedule(interval, PunctuationType.WALL_CLOCK_TIME, step);
     }
 
     /** Stores and emits the change of a background step. Call it only from a punctuator. */

@@ -8,6 +8,8 @@ import java.util.function.IntConsumer;
 /**
  * The configuration of the topology.
  *
+ * @param garbage applies only until the log has settings. It must not come from the configuration,
+ *     or a replay would depend on it
  * @param objectPartitionCount the number of partitions of the object command topic
  * @param chunkPartitionCount the number of partitions of the placement topic
  * @param sendIdleTick appends a {@code IdleTick} command to an idle object partition; must not

@@ -8,7 +8,10 @@ import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs {@link EmptyOffsets} and {@link ClockMonitor} on one thread. Any thread may close it. */
+/**
+ * Runs {@link EmptyOffsets}, {@link SettingsProposer} and {@link ClockMonitor} on one thread. Any
+ * thread may close it.
+ */
 final class PartitionMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMonitor.class);
 
@@ -21,8 +24,8 @@ final class PartitionMonitor implements AutoCloseable {
     private final BackgroundThread thread = new BackgroundThread("partition-monitor");
 
     /** Starts the thread, which closes {@code offsets} when it ends. */
-    PartitionMonitor(EmptyOffsets offsets, ClockMonitor clocks) {
-        thread.start(() -> run(offsets, clocks));
+    PartitionMonitor(EmptyOffsets offsets, ClockMonitor clocks, Runnable proposer) {
+        thread.start(() -> run(offsets, clocks, proposer));
     }
 
     @Override
@@ -30,11 +33,17 @@ final class PartitionMonitor implements AutoCloseable {
         thread.stop(Duration.ZERO);
     }
 
-    private void run(EmptyOffsets offsets, ClockMonitor clocks) throws InterruptedException {
+    private void run(EmptyOffsets offsets, ClockMonitor clocks, Runnable proposer)
+            throws InterruptedException {
         try (offsets) {
+            attempt(proposer); // The partitions are still opening, so this precedes the first
+            // write.
             for (long step = 0; thread.pause(STEP); step++) {
                 attempt(offsets::step);
                 boolean isDue = step % STEPS_PER_CLOCK_CHECK == 0;
+                if (isDue) {
+                    attempt(proposer);
+                }
                 attempt(() -> {
                     if (isDue || clocks.hasNewPartition()) {
                         clocks.step(System.currentTimeMillis());

@@ -1,6 +1,6 @@
 package io.cyxcloud.placement.server;
 
-import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.events.value.FoldSettings;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import java.time.Duration;
 
@@ -8,13 +8,13 @@ import java.time.Duration;
  * The settings on which the folds base their decisions.
  *
  * @param membership the failure detection limits
- * @param garbage how long unreferenced data is retained
+ * @param settings what this instance proposes; the folds read theirs from the log
  * @param lifecycleEvery the interval between scans for objects that lifecycle rules expire
  * @param downtimeMax the longest stop after which log time catches up without an operator
  */
 public record PlacementRules(
         MembershipLimits membership,
-        GarbageLimits garbage,
+        FoldSettings settings,
         Duration lifecycleEvery,
         Duration downtimeMax) {
     public PlacementRules {

@@ -19,6 +19,7 @@ import io.cyxcloud.placement.api.LocalInstance;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.api.query.MetadataTable;
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.clock.ClockMonitor;
 import io.cyxcloud.placement.endoffsets.KafkaEndOffsets;
 import io.cyxcloud.placement.integrity.DerivedTopics;
@@ -156,14 +157,14 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
                         CommandLog.of(log),
                         System::currentTimeMillis,
                         config.rules().lifecycleEvery());
+        var proposer =
+                new SettingsProposer(
+                        served, CommandLog.of(log), endpoint.toString(), config.rules().settings());
         monitor =
                 new PartitionMonitor(
                         new EmptyOffsets(served, kafka),
-                        new ClockMonitor(
-                                served,
-                                CommandLog.of(log),
-                                config.rules().garbage().horizonMs(),
-                                config.rules().downtimeMax()));
+                        new ClockMonitor(served, CommandLog.of(log), config.rules().downtimeMax()),
+                        () -> proposer.step(folds.isPaused(), instances(), System.nanoTime()));
     }
 
     /**
@@ -360,6 +361,10 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
         return streams;
     }
 
+    private List<String> instances() {
+        return folds.group().stream().map(one -> one.host() + ":" + one.port()).toList();
+    }
+
     private boolean isSettled() {
         return folds.problem().isEmpty();
     }
@@ -381,7 +386,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
     private FoldLimits limits(PlacementRules rules, EventLog log) {
         return new FoldLimits(
                 rules.membership(),
-                rules.garbage(),
+                GarbageLimits.DEFAULT,
                 log.partitionCount(Topics.OBJECT_COMMANDS),
                 log.partitionCount(Topics.PLACEMENTS),
                 partition -> sendIdleTick(log, partition),

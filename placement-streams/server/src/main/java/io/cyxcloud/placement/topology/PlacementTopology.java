@@ -118,9 +118,7 @@ public final class PlacementTopology {
                             limits,
                             ChunkAggregate.SCANNED_CHUNKS_PER_STEP_MAX,
                             served::isStarting,
-                            status ->
-                                    served.openChunks(
-                                            partition, rows, limits.garbage().horizonMs(), status));
+                            status -> served.openChunks(partition, rows, status));
             case MEMBERSHIP -> new MembershipAggregate(context, limits);
             case IDENTITY -> new IdentityAggregate(rows, served.openIdentity(partition, rows));
         };

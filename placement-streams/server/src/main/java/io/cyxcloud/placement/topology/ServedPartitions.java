@@ -144,8 +144,8 @@ public final class ServedPartitions {
         return register(buckets, view);
     }
 
-    public ObjectView openObjects(int partition, Rows rows, long horizonMs) {
-        return openObjects(partition, rows, horizonMs, ObjectScan.ROWS_AS_OF_MAX);
+    public ObjectView openObjects(int partition, Rows rows, long initialHorizonMs) {
+        return openObjects(partition, rows, initialHorizonMs, ObjectScan.ROWS_AS_OF_MAX);
     }
 
     /**
@@ -154,12 +154,13 @@ public final class ServedPartitions {
      * @param rowsAsOfMax the number of rows that an as-of listing examines before it returns a
      *     partial page
      */
-    public ObjectView openObjects(int partition, Rows rows, long horizonMs, int rowsAsOfMax) {
+    public ObjectView openObjects(
+            int partition, Rows rows, long initialHorizonMs, int rowsAsOfMax) {
         ObjectView view =
                 new ObjectView(
                         new OpenPartition<>(partition, rows.position(0), OBJECT_REPLY),
                         rows,
-                        horizonMs,
+                        initialHorizonMs,
                         rowsAsOfMax);
         return register(objects, view);
     }
@@ -172,13 +173,12 @@ public final class ServedPartitions {
     }
 
     /** Opens a chunk partition. */
-    public ChunkView openChunks(int partition, Rows rows, long horizonMs, ChunkStatus status) {
+    public ChunkView openChunks(int partition, Rows rows, ChunkStatus status) {
         ChunkView view =
                 new ChunkView(
                         new OpenPartition<>(partition, rows.position(0), null),
                         new OpenPartition<>(partition, rows.position(1), null),
                         rows,
-                        horizonMs,
                         status);
         return register(chunks, view);
     }

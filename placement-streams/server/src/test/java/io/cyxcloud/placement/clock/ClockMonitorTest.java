@@ -23,16 +23,16 @@ class ClockMonitorTest {
 
     @Test
     void leavesASteadyPartitionAloneAndStartsTheClockOfANewOne() {
-        assertThat(monitor(7 * DAY).decide(STEADY, T0 + 300_000, STARTING)).isEmpty();
-        assertThat(monitor(7 * DAY).decide(new PartitionClock(0, ClockRow.STEADY), T0, STARTING))
+        assertThat(monitor().decide(STEADY, 7 * DAY, T0 + 300_000, STARTING)).isEmpty();
+        assertThat(monitor().decide(new PartitionClock(0, ClockRow.STEADY), 7 * DAY, T0, STARTING))
                 .containsInstanceOf(IdleTick.class);
     }
 
     @Test
     void ticksWhileTheLastTimestampIsFarFromItsOwnClock() {
-        assertThat(monitor(7 * DAY).decide(STEADY, T0 + DAY, STARTING))
+        assertThat(monitor().decide(STEADY, 7 * DAY, T0 + DAY, STARTING))
                 .containsInstanceOf(IdleTick.class);
-        assertThat(monitor(7 * DAY).decide(jumped(9 * HOUR), T0, STARTING))
+        assertThat(monitor().decide(jumped(9 * HOUR), 7 * DAY, T0, STARTING))
                 .containsInstanceOf(IdleTick.class);
     }
 
@@ -80,10 +80,10 @@ class ClockMonitorTest {
     /** Folds the monitor's commands until it has no more, on a machine with one clock. */
     private static PartitionClock settle(
             long horizonMs, PartitionClock before, long nowMs, Duration servedFor) {
-        ClockMonitor monitor = monitor(horizonMs);
+        ClockMonitor monitor = monitor();
         PartitionClock clock = before;
         for (int step = 0; step < 3; step++) {
-            Optional<ObjectCommand> command = monitor.decide(clock, nowMs, servedFor);
+            Optional<ObjectCommand> command = monitor.decide(clock, horizonMs, nowMs, servedFor);
             if (command.isEmpty()) {
                 return clock;
             }
@@ -92,9 +92,9 @@ class ClockMonitorTest {
         throw new AssertionError("the monitor keeps sending commands at " + clock);
     }
 
-    private static ClockMonitor monitor(long horizonMs) {
+    private static ClockMonitor monitor() {
         SimulatedPlacement placement = new SimulatedPlacement(1);
-        return new ClockMonitor(placement.served(), placement, horizonMs, Duration.ofDays(60));
+        return new ClockMonitor(placement.served(), placement, Duration.ofDays(60));
     }
 
     private static PartitionClock jumped(long byMs) {

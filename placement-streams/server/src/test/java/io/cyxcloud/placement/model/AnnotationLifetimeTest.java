@@ -324,6 +324,18 @@ final class AnnotationLifetimeTest {
     }
 
     @Test
+    void aReplayRepeatsARestoreWhateverItsOwnWindow(@TempDir Path directory) {
+        annotate("a", at.inline());
+        long thenMs = at.nowMs;
+        at.delete("k");
+        at.advance(60);
+        assertThat(restore(thenMs, () -> {})).containsExactly(Outcome.MADE);
+
+        assertThat(at.replay(directory, PackFixture.MINUTE_MS, "oajk"))
+                .isEqualTo(at.objects.stream().map(task -> task.rows("oajk")).toList());
+    }
+
+    @Test
     void aRestoreFailsIfATextLeavesTheHistoryBeforeItsCommit() {
         at.put("k", at.inline(), 0);
         annotate("a", at.inline());

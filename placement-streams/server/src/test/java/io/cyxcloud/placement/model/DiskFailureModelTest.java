@@ -265,12 +265,7 @@ class DiskFailureModelTest {
                                 limits,
                                 CHUNKS_PER_STEP_MAX,
                                 here::isStarting,
-                                status ->
-                                        here.openChunks(
-                                                0,
-                                                context.rows(),
-                                                limits.garbage().horizonMs(),
-                                                status));
+                                status -> here.openChunks(0, context.rows(), status));
         return new FoldTask(
                 directory,
                 () ->

@@ -20,6 +20,7 @@ import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.ProposeSettings;
 import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectVersion;
@@ -28,6 +29,7 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.FoldSettings;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
@@ -63,7 +65,7 @@ import org.slf4j.LoggerFactory;
  * chunk partition. Each reads its topics at its own speed, and an outage is simulated by not
  * scheduling a task. Writers are slow, give up or commit too late. Disks drop commands, fail,
  * return and acknowledge late, and one has a wrong clock. Copies look up their source in a fold
- * that may lag, and race with deletes, purges, trims and purge steps.
+ * that may lag, and race with deletes, purges, trims, purge steps and changes of the window.
  *
  * <p>For every delete command, no commit in any log (folded or not) may reference the stream now or
  * within the history window. At the end only referenced streams remain, and another interleaving of
@@ -114,6 +116,15 @@ class GarbageModelTest {
         final List<Removed> history = new ArrayList<>();
         final Set<StreamId> deleted = new HashSet<>();
         final long[] fenceMs = new long[OBJECT_PARTITIONS];
+        final long[] windowMs = {HORIZON_MS, HORIZON_MS, HORIZON_MS};
+
+        void setWindow(int partition, long toMs, long nowMs) {
+            if (toMs != windowMs[partition]) {
+                trim(partition, nowMs - windowMs[partition]);
+                windowMs[partition] = toMs;
+                fenceMs[partition] = nowMs;
+            }
+        }
 
         void trim(int partition, long beforeMs) {
             history.removeIf(one -> one.atMs() <= beforeMs && partition(one.key()) == partition);
@@ -135,8 +146,9 @@ class GarbageModelTest {
             assertThat(current.values()).as(hint + ": live").doesNotContain(stream);
             assertThat(history)
                     .as(hint + ": within the horizon")
-                    .noneMatch(
-                            one -> one.stream().equals(stream) && nowMs < one.atMs() + HORIZON_MS);
+                    .noneMatch(one ->
+                            one.stream().equals(stream)
+                                    && nowMs < one.atMs() + windowMs[partition(one.key())]);
             deleted.add(stream);
         }
     }
@@ -216,6 +228,17 @@ class GarbageModelTest {
                 commands.get(p).append(new TrimHistory(Given.command(step), keepMs, "test"), nowMs);
                 truth.trim(p, nowMs - keepMs);
                 truth.fenceMs[p] = nowMs;
+            }
+            if (!ending && random.nextInt(30) == 0) {
+                int p = random.nextInt(OBJECT_PARTITIONS);
+                var settings =
+                        new FoldSettings(
+                                random.nextInt(3) > 0 ? 2_000 : 2 * HORIZON_MS, 3 * LEASE_MS);
+                commands.get(p)
+                        .append(
+                                new ProposeSettings(Given.command(step), "a", settings, List.of()),
+                                nowMs);
+                truth.setWindow(p, settings.historyWindowMs(), nowMs);
             }
             if (ending || random.nextInt(6) == 0) {
                 for (TopicLog<ObjectCommand> log : commands) {
@@ -334,7 +357,9 @@ class GarbageModelTest {
                         CommitObject.withoutAnnotations(
                                 Given.command(id), Given.BUCKET, copy.key(), version, new Always()),
                         nowMs);
-        if (nowMs <= copy.lease().endMs() && copy.lease().readMs() > truth.fenceMs[partition]) {
+        if (nowMs <= copy.lease().endMs()
+                && nowMs < copy.lease().readMs() + truth.windowMs[partition]
+                && copy.lease().readMs() > truth.fenceMs[partition]) {
             assertThat(truth.deleted)
                     .as(hint + ": copied after its deletion")
                     .doesNotContain(copy.stream().stream());

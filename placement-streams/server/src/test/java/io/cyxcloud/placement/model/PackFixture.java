@@ -16,6 +16,7 @@ import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.ProposeSettings;
 import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectContent;
@@ -32,6 +33,7 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.CopyLease;
+import io.cyxcloud.events.value.FoldSettings;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
@@ -153,6 +155,19 @@ final class PackFixture implements CommandLog, EndOffsetSource {
         metadata = new RoutedMetadata(queries, this, Duration.ofMinutes(1));
         purges = new PurgeClient(queries, Duration.ofMinutes(1));
         bucket = Given.BUCKET;
+        setWindow(HORIZON_MS);
+    }
+
+    static FoldSettings settings(long windowMs) {
+        return new FoldSettings(windowMs, 3 * LEASE_MS);
+    }
+
+    void setWindow(long windowMs) {
+        broadcast(() -> proposal(windowMs));
+    }
+
+    ProposeSettings proposal(long windowMs) {
+        return new ProposeSettings(command(), "a", settings(windowMs), List.of());
     }
 
     CommandId command() {
@@ -273,7 +288,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     }
 
     /**
-     * Folds the object commands again with another history window, and returns the rows of tables.
+     * Folds the object commands again with another initial window, and returns the rows of tables.
      */
     List<Map<String, String>> replay(Path directory, long horizonMs, String tables) {
         List<Map<String, String>> rows = new ArrayList<>();
@@ -440,7 +455,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     @Override
     public void close() {}
 
-    private synchronized long apply(int partition, ObjectCommand command) {
+    synchronized long apply(int partition, ObjectCommand command) {
         commands.get(partition).append(command, ++nowMs);
         FoldTask task = objects.get(partition);
         task.drain();

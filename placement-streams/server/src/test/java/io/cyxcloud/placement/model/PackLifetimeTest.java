@@ -274,7 +274,6 @@ final class PackLifetimeTest {
 
         assertThat(packOf("key")).isNotIn(at.deleted);
         assertThat(at.replay(directory, PackFixture.MINUTE_MS, "o"))
-                .as("a replay that has forgotten the version before it moves")
                 .isEqualTo(at.objects.stream().map(task -> task.rows("o")).toList());
     }
 

@@ -60,6 +60,22 @@ final class SharedStreamTest {
     }
 
     @Test
+    void aShorterWindowEndsALeaseThatTheSourceGrantedUnderTheLongerOne() {
+        int from = at.objects.getFirst().rows("o").isEmpty() ? 1 : 0;
+        at.apply(1 - from, at.proposal(PackFixture.MINUTE_MS));
+        at.advance(1);
+        Streamed copy = lookUp("source");
+        at.delete("source");
+        at.apply(from, at.proposal(PackFixture.MINUTE_MS));
+        at.advance(2);
+
+        assertThat(at.deleted).containsExactly(stream);
+        for (int i = 0; i < 8; i++) {
+            assertThat(at.put("copy" + i, copy, 0)).isInstanceOf(ObjectRejected.class);
+        }
+    }
+
+    @Test
     void aRenamedObjectKeepsItsStreamUntilTheLastCopyLeavesTheHistory() {
         at.repeatsEvents = true;
         copy("source", "first");

@@ -167,7 +167,6 @@ class TransitionTest {
                 Objects.requireNonNull(at.metadata.find(at.bucket, "k", before.name()).row());
         assertThat(after.version().content()).isEqualTo(before.version().content().withBody(copy));
         assertThat(at.replay(directory, PackFixture.MINUTE_MS, "Uov"))
-                .as("a replay that has forgotten the deleted version")
                 .isEqualTo(at.objects.stream().map(task -> task.rows("Uov")).toList());
     }
 

@@ -1,6 +1,6 @@
 package io.cyxcloud.runtime.config.sections;
 
-import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.events.value.FoldSettings;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 
@@ -12,18 +12,18 @@ public final class PlacementSection {
     private PlacementSection() {}
 
     /**
-     * Returns the garbage collection limits.
+     * Returns the settings that a metadata instance proposes.
      *
      * @throws OperatorException if the retention times are invalid
      */
-    public static GarbageLimits garbage(CyxConfig config) {
+    public static FoldSettings settings(CyxConfig config) {
         long unplacedMs = config.metadata().unplacedRetention().toMillis();
         if (unplacedMs <= config.ingest().lease().toMillis()) {
             throw new OperatorException(
                     "ingest.lease: expected at most 7d, and less than metadata.unplacedRetention");
         }
         try {
-            return GarbageLimits.of(config.history().window().toMillis(), unplacedMs);
+            return new FoldSettings(config.history().window().toMillis(), unplacedMs);
         } catch (IllegalArgumentException e) {
             throw new OperatorException(
                     "history.window or metadata.unplacedRetention: " + e.getMessage(), e);

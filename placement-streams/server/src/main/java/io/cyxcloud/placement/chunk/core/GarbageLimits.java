@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.chunk.core;
 
+import io.cyxcloud.events.value.FoldSettings;
 import io.cyxcloud.events.value.StreamManifest;
 
 /**
@@ -60,6 +61,14 @@ public record GarbageLimits(
                 Math.clamp(horizonMs / 100, SECOND / 2, 5 * MINUTE),
                 Math.clamp(horizonMs / 10, 5 * SECOND, HOUR),
                 Math.clamp(horizonMs, MINUTE, 24 * HOUR));
+    }
+
+    public static GarbageLimits of(FoldSettings settings) {
+        return of(settings.historyWindowMs(), settings.unplacedRetentionMs());
+    }
+
+    public FoldSettings settings() {
+        return new FoldSettings(horizonMs, unplacedMs);
     }
 
     /**

@@ -191,6 +191,11 @@ public final class StreamFold {
         };
     }
 
+    /** Returns the row of a committed stream with its due time under these limits. */
+    public static StreamRow rescheduled(StreamRow row, GarbageLimits limits) {
+        return isCommitted(row) ? withNextDueTime(row, limits) : row;
+    }
+
     /** Returns the row with the totals of its copies, and its next due time. */
     public static StreamRow withCopies(
             StreamRow row, long count, long releasedMs, GarbageLimits limits) {

@@ -17,6 +17,7 @@ import io.cyxcloud.events.object.ObjectCommand.ForClone;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.ProposeSettings;
 import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.ReleaseClaims;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
@@ -93,7 +94,12 @@ public final class ObjectDecider {
                                             apply.lifecycle(),
                                             apply.notifications()))
                             : Decision.reply(new ObjectAccepted());
-            case IdleTick _, TrimHistory _, AdvancePurge _, ConfirmTime _, ReleaseClaims _ ->
+            case IdleTick _,
+                    TrimHistory _,
+                    AdvancePurge _,
+                    ConfirmTime _,
+                    ProposeSettings _,
+                    ReleaseClaims _ ->
                     Decision.reply(new ObjectAccepted());
             case ForClone _ ->
                     throw new IllegalArgumentException("CloneDecider decides " + command);

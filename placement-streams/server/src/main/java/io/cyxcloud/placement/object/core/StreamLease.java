@@ -85,8 +85,8 @@ public final class StreamLease {
      * Returns the decision, or a rejection if it would restore a version from trimmed history,
      * whose shards may already be deleted. A trim thus ends the lease of a restore early.
      *
-     * @param trimmedBeforeMs the cutoff of the partition's latest history trim in Unix ms, or 0 if
-     *     there was none
+     * @param trimmedBeforeMs the start of the partition's history, by its window or its latest
+     *     trim, Unix ms
      */
     public static Decision<ObjectEvent, ObjectReply> guardRestore(
             Decision<ObjectEvent, ObjectReply> decision,
@@ -98,7 +98,7 @@ public final class StreamLease {
                 && commit.restoredFromMs() < trimmedBeforeMs) {
             return rejected(
                     Rejection.LEASE_EXPIRED,
-                    "history before %d was trimmed".formatted(trimmedBeforeMs));
+                    "history before %d has expired or was trimmed".formatted(trimmedBeforeMs));
         }
         return decision;
     }
@@ -108,7 +108,7 @@ public final class StreamLease {
      * before a trim or a purge step. The source's shards may be deleted once every partition has
      * applied one.
      *
-     * @param fenceMs log time of the partition's latest such command, Unix ms
+     * @param fenceMs the latest lookup time that is rejected, Unix ms
      */
     public static Decision<ObjectEvent, ObjectReply> guardCopy(
             Decision<ObjectEvent, ObjectReply> decision, ObjectCommand command, long fenceMs) {
@@ -121,7 +121,7 @@ public final class StreamLease {
             if (slice != null && slice.readMs() <= fenceMs) {
                 return rejected(
                         Rejection.LEASE_EXPIRED,
-                        "the source was looked up before the trim or purge at " + fenceMs);
+                        "the source was looked up no later than " + fenceMs);
             }
         }
         return decision;
@@ -130,10 +130,10 @@ public final class StreamLease {
     /**
      * Returns the decision, or a rejection if it would restore a pack entry whose copy lease has
      * ended. The version may have been relocated since its lookup, and the old pack is kept only
-     * for that lease. The history cannot tell, because a replay may have a shorter window.
+     * for that lease.
      *
      * @param timeMs the partition's log time at the command, Unix ms
-     * @param fenceMs log time of the partition's latest trim or purge step, Unix ms
+     * @param fenceMs the latest lookup time that is rejected, Unix ms
      */
     public static Decision<ObjectEvent, ObjectReply> guardRestoredPack(
             Decision<ObjectEvent, ObjectReply> decision,
