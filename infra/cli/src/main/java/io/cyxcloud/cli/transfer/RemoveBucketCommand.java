@@ -2,16 +2,12 @@ package io.cyxcloud.cli.transfer;
 
 import io.cyxcloud.cli.options.EndpointOptions;
 import io.cyxcloud.cli.options.Terminal;
-import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.runtime.error.OperatorException;
-import io.cyxcloud.s3.bucket.DeleteBucket;
 import io.cyxcloud.tools.transfer.BucketContents;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
-import java.net.HttpURLConnection;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -55,34 +51,16 @@ public final class RemoveBucketCommand implements Callable<Integer> {
         if (!remote.key().isEmpty()) {
             throw new OperatorException("expected s3://BUCKET, without a key");
         }
-        String undo =
-                "To undo this within CyxCloud's history window: cyxcloud undelete s3://"
-                        + remote.bucket();
-        AtomicBoolean isEmptying = new AtomicBoolean();
         try (S3Endpoint endpoint = options.open()) {
             BucketContents contents = new BucketContents(endpoint, remote.bucket());
             long deleted = 0;
             if (force) {
-                deleted = contents.deleteAll(() -> isEmptying.set(true));
+                deleted = contents.deleteAll();
             } else {
                 contents.deleteBucket();
             }
             Terminal.printResult(spec, json, new Done(remote.bucket(), deleted));
-            Terminal.note(spec, undo);
-        } catch (OperatorException e) {
-            if (isEmptying.get()) {
-                throw new OperatorException(
-                        "%s%nThe bucket remains, but objects may have been deleted. %s"
-                                .formatted(e.getMessage(), undo),
-                        e);
-            }
-            if (!force
-                    && RejectedRequestException.statusOf(e) == HttpURLConnection.HTTP_CONFLICT
-                    && !String.valueOf(e.getMessage()).contains(DeleteBucket.HAS_SNAPSHOTS)) {
-                throw new OperatorException(
-                        e.getMessage() + " Use --force to delete its contents too.", e);
-            }
-            throw e;
+            Terminal.note(spec, contents.undoAdvice());
         }
         return 0;
     }

@@ -41,24 +41,27 @@ public final class BucketContents {
      * Deletes the bucket with all versions, delete markers and incomplete uploads. It deletes none
      * of them if the bucket could not be deleted afterwards, as far as the store tells that.
      *
-     * @param onEmptying called before the first version is deleted
      * @return the number of versions and markers
      */
-    public long deleteAll(Runnable onEmptying) {
-        try {
-            deleteBucket();
+    public long deleteAll() {
+        if (deleteIfEmpty()) {
             return 0;
-        } catch (OperatorException e) {
-            if (!(e.getCause() instanceof RejectedRequestException rejected
-                            && rejected.code().equals("BucketNotEmpty"))
-                    || String.valueOf(e.getMessage()).contains(DeleteBucket.HAS_SNAPSHOTS)) {
-                throw e;
-            }
         }
-        onEmptying.run();
-        long deleted = empty();
-        deleteBucket();
-        return deleted;
+        try {
+            long deleted = empty();
+            endpoint.call(S3Request.of("DELETE", bucket, ""), "");
+            return deleted;
+        } catch (OperatorException e) {
+            throw new OperatorException(
+                    "%s%nThe bucket remains, but objects may have been deleted. %s"
+                            .formatted(e.getMessage(), undoAdvice()),
+                    e);
+        }
+    }
+
+    /** Returns the sentence that tells how to undo a deletion. */
+    public String undoAdvice() {
+        return "To undo this within CyxCloud's history window: cyxcloud undelete s3://" + bucket;
     }
 
     private long empty() {
@@ -85,7 +88,27 @@ public final class BucketContents {
 
     /** Deletes the bucket, which must be empty. */
     public void deleteBucket() {
-        endpoint.call(S3Request.of("DELETE", bucket, ""), "");
+        if (!deleteIfEmpty()) {
+            throw new OperatorException(
+                    "the bucket "
+                            + bucket
+                            + " is not empty. Use --force to delete its contents too.");
+        }
+    }
+
+    /** Returns false if the bucket must be emptied first, and throws if that would not help. */
+    private boolean deleteIfEmpty() {
+        try {
+            endpoint.call(S3Request.of("DELETE", bucket, ""), "");
+            return true;
+        } catch (OperatorException e) {
+            if (e.getCause() instanceof RejectedRequestException rejected
+                    && rejected.code().equals("BucketNotEmpty")
+                    && !String.valueOf(e.getMessage()).contains(DeleteBucket.HAS_SNAPSHOTS)) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     private boolean mayHaveVersioning() {
