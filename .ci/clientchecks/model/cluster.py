@@ -5,11 +5,11 @@ It signs plain HTTP requests, because boto3 loses the order between versions and
 
 import base64
 import contextlib
+import functools
 import hashlib
 import http.client
 import json
 import threading
-import time
 from urllib.parse import quote, urlencode, urlsplit
 from xml.etree import ElementTree
 
@@ -61,16 +61,7 @@ class TooManyJobs(Failed):
     """Nothing was started, because the seeds that run at once share root's limit on jobs."""
 
 
-def eventually(attempt, errors=Failed):
-    """Repeats a function until it does not raise one of the errors, and returns its result."""
-    deadline = time.monotonic() + WAIT_SECONDS_MAX
-    while True:
-        try:
-            return attempt()
-        except errors:
-            if time.monotonic() > deadline:
-                raise
-            time.sleep(0.1)
+eventually = functools.partial(stores.eventually, errors=Failed, seconds_max=WAIT_SECONDS_MAX)
 
 
 def outcome(attempt):
@@ -132,7 +123,7 @@ def exchange(port, keys, service, method, path, query, headers, body):
             raise TooManyJobs(text)
         raise Refused(parse(data).findtext("Code") if service == "s3" else status, text)
 
-    return eventually(attempt, InDoubt if method == "GET" else TooManyJobs)
+    return eventually(attempt, errors=InDoubt if method == "GET" else TooManyJobs)
 
 
 class Cluster:
@@ -176,7 +167,7 @@ class Cluster:
         self.get("jobs")
 
     def set_up(self):
-        eventually(self.find_console, Exception)
+        eventually(self.find_console, errors=Exception)
         self.s3(ROOT, "PUT", self.probe_bucket)
         self.change_key("create")
         for user in (*MEMBERS, TENANT, READ_WRITE, PROBER):
@@ -196,7 +187,7 @@ class Cluster:
 
     def await_service(self):
         """Waits until the disks take writes, and the gateway and the console know the users and the key."""
-        eventually(self.find_console, Exception)
+        eventually(self.find_console, errors=Exception)
         eventually(lambda: self.s3(ROOT, "PUT", self.probe_bucket, "k", self.encryption(KMS_KEY), bytes(1_100_000)))
         eventually(lambda: self.s3(ROOT, "GET", self.probe_bucket, "k"))
         eventually(lambda: self.get("history/window", PROBER))

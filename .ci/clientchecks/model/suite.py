@@ -75,7 +75,7 @@ class Run:
 
     def perform(self, operation):
         try:
-            eventually(lambda: self.send(operation), QuotaLag)
+            eventually(lambda: self.send(operation), errors=QuotaLag)
         except InDoubt:
             if not operation.atomic:
                 raise

@@ -26,16 +26,16 @@ PROPERTIES = (
 FIRST_PORTS = (port for port in random.sample(range(26_000, 32_000, 64), 90) if not listens(port))
 
 
-def eventually(attempt):
-    """Repeats a function until it does not raise, and returns its result."""
-    deadline = time.monotonic() + WAIT_SECONDS_MAX
+def eventually(attempt, *, errors=Exception, seconds_max=WAIT_SECONDS_MAX):
+    """Repeats a function until it does not raise one of the errors, and returns its result."""
+    deadline = time.monotonic() + seconds_max
     while True:
         try:
             return attempt()
-        except Exception:
+        except errors:
             if time.monotonic() > deadline:
                 raise
-            time.sleep(0.2)
+            time.sleep(0.1)
 
 
 @contextlib.contextmanager

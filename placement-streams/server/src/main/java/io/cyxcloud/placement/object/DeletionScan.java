@@ -11,6 +11,7 @@ import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.object.ObjectScan.RowVerdict;
+import io.cyxcloud.placement.restore.core.DeletionRange;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.List;
@@ -21,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads one partition's deleted keys and versions, for an undelete. Read like {@link Rows}. */
 final class DeletionScan {
-    /** Deletions of one key's versions that are this close count as one deletion of the key. */
-    private static final long PAUSE_MS_MAX = 60_000;
-
     private static final int SUFFIX_BYTES = 2 * Long.BYTES;
 
     /** A history row, and the history time at which it was superseded. */
@@ -124,7 +122,7 @@ final class DeletionScan {
     /** Returns whether deleting a version made an older one current, which soon went too. */
     private boolean uncovered(BucketId bucket, String key, Past newer, Past older) {
         return newer.row().sequence() > older.row().sequence()
-                && older.untilMs() - newer.untilMs() <= PAUSE_MS_MAX
+                && older.untilMs() - newer.untilMs() <= DeletionRange.PAUSE_MS_MAX
                 && versions.noncurrent(bucket, key, older.row().sequence()) == null;
     }
 

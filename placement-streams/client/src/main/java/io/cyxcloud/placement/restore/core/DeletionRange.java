@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record DeletionRange(long sinceMs, boolean isPartial, @Nullable Long earlierMs) {
     /** A longer pause separates two runs of deletions. It outlasts the failover of a machine. */
-    private static final long PAUSE_MS_MAX = 60_000;
+    public static final long PAUSE_MS_MAX = 60_000;
 
     /**
      * Selects the deletions since a time, or the last run of deletions.
