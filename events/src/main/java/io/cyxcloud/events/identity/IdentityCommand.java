@@ -96,15 +96,6 @@ public sealed interface IdentityCommand {
             KeyLimits limits,
             long atMs)
             implements ForUser {
-        /** Creates the command for an active key without limits. */
-        public CreateAccessKey(
-                CommandId commandId,
-                String user,
-                String accessKey,
-                EncryptedSecret secret,
-                long atMs) {
-            this(commandId, user, accessKey, secret, AccessKeyStatus.ACTIVE, KeyLimits.NONE, atMs);
-        }
 
         @Override
         public String subject() {

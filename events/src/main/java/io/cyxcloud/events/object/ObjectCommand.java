@@ -183,18 +183,6 @@ public sealed interface ObjectCommand {
         public PurgeObject {
             deletedRelatives = List.copyOf(deletedRelatives);
         }
-
-        /** Creates a command that reaches no deleted relative. */
-        public PurgeObject(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                @Nullable VersionName version,
-                String requestedBy,
-                boolean bypassGovernance,
-                RequestOrigin origin) {
-            this(commandId, bucket, key, version, requestedBy, bypassGovernance, origin, List.of());
-        }
     }
 
     /**

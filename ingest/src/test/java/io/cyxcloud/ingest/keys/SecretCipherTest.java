@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
+import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.ingest.error.IngestException;
@@ -66,6 +68,8 @@ class SecretCipherTest {
                         "alice",
                         ACCESS_KEY,
                         cipher.encrypt(ACCESS_KEY, SECRET),
+                        AccessKeyStatus.ACTIVE,
+                        KeyLimits.NONE,
                         1);
         assertThat(command.toString()).contains(ACCESS_KEY).doesNotContain(SECRET);
         byte[] record = AvroCodec.forEvents(IdentityCommand.class).encode(command);

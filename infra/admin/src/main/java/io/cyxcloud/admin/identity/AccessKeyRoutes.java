@@ -59,7 +59,8 @@ record AccessKeyRoutes(Identities identities) {
                         UserApi.CREATE_OWN_KEY,
                         (caller, _) -> {
                             String user = self(caller, UserApi.CREATE_KEY).name();
-                            return create(caller, new UserApi.NewKey(user, null, null));
+                            return create(
+                                    caller, new UserApi.NewKey(user, null, null, null, null, null));
                         }),
                 Route.of(
                         UserApi.UPDATE_OWN_KEY,

@@ -42,12 +42,7 @@ public final class UserApi {
     public record QuotaChange(String name, UserQuota quota) {}
 
     /** A tenant owns a separate account. Any other user is a member of root's account. */
-    public record NewUser(String name, @Nullable String displayName, boolean tenant) {
-        /** Describes a member. */
-        public NewUser(String name, @Nullable String displayName) {
-            this(name, displayName, false);
-        }
-    }
+    public record NewUser(String name, @Nullable String displayName, boolean tenant) {}
 
     /**
      * An access key. {@code expiresMs} is 0 if it does not expire. It is {@code restricted} if it
@@ -79,10 +74,6 @@ public final class UserApi {
             @Nullable String policy,
             @Nullable Long expiresMs,
             @Nullable AccessKeyStatus status) {
-        /** Creates the request for an active key without limits. */
-        public NewKey(String name, @Nullable String accessKey, @Nullable String secret) {
-            this(name, accessKey, secret, null, null, null);
-        }
 
         @Override
         public String toString() {

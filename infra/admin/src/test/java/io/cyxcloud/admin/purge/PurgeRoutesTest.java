@@ -63,7 +63,8 @@ class PurgeRoutesTest {
         accounts.put(live, "k", Map.of());
         var id = new CommandId(UUID.randomUUID());
         var command =
-                new PurgeObject(id, live.bucket(), "k", null, "", false, RequestOrigin.UNKNOWN);
+                new PurgeObject(
+                        id, live.bucket(), "k", null, "", false, RequestOrigin.UNKNOWN, List.of());
         var reached =
                 List.of(accounts.permissions(ROOT, live), accounts.permissions(ROOT, deleted));
 

@@ -32,7 +32,8 @@ final class KeyPairOptions {
         if ((accessKey == null) != (secretFile == null)) {
             throw new OperatorException("--access-key and --secret-file must be used together");
         }
-        return new UserApi.NewKey(user, accessKey, secretFile == null ? null : read(secretFile));
+        return new UserApi.NewKey(
+                user, accessKey, secretFile == null ? null : read(secretFile), null, null, null);
     }
 
     private static String read(String file) {

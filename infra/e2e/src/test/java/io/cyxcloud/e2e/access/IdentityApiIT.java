@@ -83,13 +83,19 @@ class IdentityApiIT {
                             root.call(
                                     UserApi.CREATE_KEY,
                                     new UserApi.NewKey(
-                                            "api-reader", cluster.root().accessKey(), SECRET)));
+                                            "api-reader",
+                                            cluster.root().accessKey(),
+                                            SECRET,
+                                            null,
+                                            null,
+                                            null)));
             assertStatus(
                     400,
                     () ->
                             root.call(
                                     UserApi.CREATE_KEY,
-                                    new UserApi.NewKey("api-reader", "other", "short")));
+                                    new UserApi.NewKey(
+                                            "api-reader", "other", "short", null, null, null)));
             assertStatus(400, () -> root.call(PolicyApi.DELETE, new UserApi.Name("read-only")));
         }
     }
@@ -181,7 +187,10 @@ class IdentityApiIT {
                     "{\"Statement\":{\"Effect\":\"Allow\",\"Action\":[\"admin:SetBucketQuota\",\"iam:CreateUser\"],\"Resource\":\"*\"}}";
             var _ = root.call(USERS.put(), new PolicyApi.Inline("api-outsider", "p", quotas));
             var _ = root.call(UserApi.CREATE, new UserApi.NewUser(name, null, true));
-            var _ = root.call(UserApi.CREATE_KEY, new UserApi.NewKey(name, name, SECRET));
+            var _ =
+                    root.call(
+                            UserApi.CREATE_KEY,
+                            new UserApi.NewKey(name, name, SECRET, null, null, null));
             awaitSuccess(tenant, S3Request.of("PUT", name, ""));
 
             assertThatThrownBy(() -> outsiders.call(S3Request.of("PUT", name, "k")))
@@ -231,7 +240,7 @@ class IdentityApiIT {
         long expiresMs = System.currentTimeMillis() + Duration.ofDays(1).toMillis();
         UserApi.Name name = new UserApi.Name("api-restricted");
         try (AdminClient root = root()) {
-            var _ = root.call(UserApi.CREATE, new UserApi.NewUser(name.name(), null));
+            var _ = root.call(UserApi.CREATE, new UserApi.NewUser(name.name(), null, false));
             var _ = root.call(USERS.attach(), new PolicyApi.Binding(name.name(), "administrator"));
             var _ =
                     root.call(
@@ -250,7 +259,7 @@ class IdentityApiIT {
             assertThat(limited.call(UserApi.GET_KEY_POLICY, new UserApi.KeyId(name.name())))
                     .isEqualTo(new UserApi.KeyPolicy(policy));
             assertStatus(403, () -> limited.call(UserApi.CREATE_OWN_KEY, None.VALUE));
-            UserApi.NewKey another = new UserApi.NewKey(name.name(), null, null);
+            UserApi.NewKey another = new UserApi.NewKey(name.name(), null, null, null, null, null);
             assertStatus(403, () -> limited.call(UserApi.CREATE_KEY, another));
         }
     }
@@ -263,9 +272,12 @@ class IdentityApiIT {
 
     /** Creates a user whose access key is its name, and waits until the console accepts it. */
     private AdminClient user(AdminClient root, String name, String policy) throws Exception {
-        var _ = root.call(UserApi.CREATE, new UserApi.NewUser(name, null));
+        var _ = root.call(UserApi.CREATE, new UserApi.NewUser(name, null, false));
         var _ = root.call(USERS.attach(), new PolicyApi.Binding(name, policy));
-        var _ = root.call(UserApi.CREATE_KEY, new UserApi.NewKey(name, name, SECRET));
+        var _ =
+                root.call(
+                        UserApi.CREATE_KEY,
+                        new UserApi.NewKey(name, name, SECRET, null, null, null));
         AdminClient client = connect(name, SECRET);
         Awaitility.await()
                 .atMost(PROPAGATION_TIMEOUT)

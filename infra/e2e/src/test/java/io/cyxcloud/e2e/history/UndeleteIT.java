@@ -117,7 +117,10 @@ class UndeleteIT {
         run(0, "user", "create", bucket, "--policy", "read-write:" + bucket);
         try (AdminClient admin = connect(cluster.root().accessKey(), cluster.root().secret());
                 AdminClient user = connect(bucket, secret)) {
-            var _ = admin.call(UserApi.CREATE_KEY, new UserApi.NewKey(bucket, bucket, secret));
+            var _ =
+                    admin.call(
+                            UserApi.CREATE_KEY,
+                            new UserApi.NewKey(bucket, bucket, secret, null, null, null));
             var list = new UndeleteApi.KeysRequest(bucket, null, null, null);
             Awaitility.await()
                     .ignoreExceptions()

@@ -369,8 +369,11 @@ class JobsIT {
         var request =
                 new HistoryApi.RestoreRequest(
                         bucket, null, null, "" + System.currentTimeMillis(), 0, false, true);
-        own.admin().call(UserApi.CREATE, new UserApi.NewUser("user", null));
-        own.admin().call(UserApi.CREATE_KEY, new UserApi.NewKey("user", "user", SECRET));
+        own.admin().call(UserApi.CREATE, new UserApi.NewUser("user", null, false));
+        own.admin()
+                .call(
+                        UserApi.CREATE_KEY,
+                        new UserApi.NewKey("user", "user", SECRET, null, null, null));
         String policy =
                 "{'Statement':[{'Effect':'Allow','Principal':'*','Action':['s3:*','cyx:GetObjectAsOf','cyx:ListBucketAsOf'],'Resource':['ARN','ARN/*']}]}";
         own.set(

@@ -97,7 +97,7 @@ class RemoteAdminIT {
                         "us-east-1",
                         HttpAdminClient.SERVICE);
         try (AdminClient admin = HttpAdminClient.connect(cluster.endpoint(), () -> signer)) {
-            var _ = admin.call(UserApi.CREATE, new UserApi.NewUser(bucket, null));
+            var _ = admin.call(UserApi.CREATE, new UserApi.NewUser(bucket, null, false));
             var _ =
                     admin.call(
                             PolicyApi.of(EntityKind.USER).attach(),
@@ -105,7 +105,8 @@ class RemoteAdminIT {
             var _ =
                     admin.call(
                             UserApi.CREATE_KEY,
-                            new UserApi.NewKey(bucket, bucket, user.secretAccessKey()));
+                            new UserApi.NewKey(
+                                    bucket, bucket, user.secretAccessKey(), null, null, null));
         }
         String other = bucket + "-other";
         objects.put("k", 2_000_000);

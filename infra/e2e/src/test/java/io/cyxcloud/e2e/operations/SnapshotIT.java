@@ -184,9 +184,11 @@ class SnapshotIT {
         root.put(bucket, "open", "");
         root.put(bucket, "secret", "");
         String alias = snapshot("s");
-        root.admin().call(UserApi.CREATE, new UserApi.NewUser(bucket, null));
+        root.admin().call(UserApi.CREATE, new UserApi.NewUser(bucket, null, false));
         root.admin()
-                .call(UserApi.CREATE_KEY, new UserApi.NewKey(bucket, bucket, "a-chosen-secret"));
+                .call(
+                        UserApi.CREATE_KEY,
+                        new UserApi.NewKey(bucket, bucket, "a-chosen-secret", null, null, null));
         String policy =
                 "{'Statement':[{'Effect':'Allow','Principal':'*','Action':[ACTIONS],'Resource':'ARN/*'},{'Effect':'Deny','Principal':'*','Action':'s3:GetObject','Resource':'ARN/secret'}]}"
                         .replace("ARN", "arn:aws:s3:::" + bucket)
@@ -263,13 +265,15 @@ class SnapshotIT {
         String policy =
                 "{'Statement':[{'Effect':'Deny','Principal':'*','Action':'s3:PutObject','Resource':'arn:aws:s3:::BUCKET/secret'}]}";
         root.set(bucket, "", "policy", policy.replace("BUCKET", bucket).replace('\'', '"'));
-        root.admin().call(UserApi.CREATE, new UserApi.NewUser(bucket, null));
+        root.admin().call(UserApi.CREATE, new UserApi.NewUser(bucket, null, false));
         root.admin()
                 .call(
                         PolicyApi.of(EntityKind.USER).attach(),
                         new PolicyApi.Binding(bucket, "administrator:" + bucket));
         root.admin()
-                .call(UserApi.CREATE_KEY, new UserApi.NewKey(bucket, bucket, "a-chosen-secret"));
+                .call(
+                        UserApi.CREATE_KEY,
+                        new UserApi.NewKey(bucket, bucket, "a-chosen-secret", null, null, null));
         var signer =
                 new RequestSigner(
                         bucket, "a-chosen-secret", null, "us-east-1", HttpAdminClient.SERVICE);

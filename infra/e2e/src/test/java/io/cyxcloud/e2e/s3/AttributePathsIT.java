@@ -69,7 +69,11 @@ class AttributePathsIT {
             var _ = root.admin().call(UserApi.CREATE, new UserApi.NewUser(name, null, true));
             var policy = new PolicyApi.Binding(name, "administrator");
             var _ = root.admin().call(PolicyApi.of(EntityKind.USER).attach(), policy);
-            var key = root.admin().call(UserApi.CREATE_KEY, new UserApi.NewKey(name, null, null));
+            var key =
+                    root.admin()
+                            .call(
+                                    UserApi.CREATE_KEY,
+                                    new UserApi.NewKey(name, null, null, null, null, null));
             var user =
                     StaticCredentialsProvider.create(
                             AwsBasicCredentials.create(key.accessKey(), key.secret()));

@@ -106,7 +106,8 @@ class ImportIT {
             allow(admin, name, "*");
             var _ =
                     admin.call(
-                            UserApi.CREATE_KEY, new UserApi.NewKey(name, name, "a-chosen-secret"));
+                            UserApi.CREATE_KEY,
+                            new UserApi.NewKey(name, name, "a-chosen-secret", null, null, null));
             awaitSuccess(s3, S3Request.of("PUT", name, ""));
             String policy =
                     "{\"Statement\":{\"Effect\":\"Allow\",\"Principal\":\"*\",\"Action\":\"cyx:ImportObject\",\"Resource\":\"arn:aws:s3:::%s/*\"}}"

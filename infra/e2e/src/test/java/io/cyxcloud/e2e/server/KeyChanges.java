@@ -37,11 +37,11 @@ final class KeyChanges {
                         AwsBasicCredentials.create(user, "secret-of-" + user));
         try (AdminClient admin = HttpAdminClient.connect(endpoint, () -> signer);
                 TestBucketClient s3 = new TestBucketClient(endpoint, keys, user, 1)) {
-            var _ = admin.call(UserApi.CREATE, new UserApi.NewUser(user, null));
+            var _ = admin.call(UserApi.CREATE, new UserApi.NewUser(user, null, false));
             var _ =
                     admin.call(
                             UserApi.CREATE_KEY,
-                            new UserApi.NewKey(user, user, "secret-of-" + user));
+                            new UserApi.NewKey(user, user, "secret-of-" + user, null, null, null));
             var _ = on.machine().server().output("keys", "rotate");
             var _ =
                     admin.call(

@@ -152,7 +152,7 @@ public final class IdentityImport {
         }
         UserApi.User existing = findUser(name);
         if (existing == null) {
-            change(UserApi.CREATE, new UserApi.NewUser(name, name + DISPLAY_SUFFIX));
+            change(UserApi.CREATE, new UserApi.NewUser(name, name + DISPLAY_SUFFIX, false));
         } else if (!existing.displayName().equals(name + DISPLAY_SUFFIX)) {
             throw AdminException.conflict("another user has this name");
         }

@@ -388,7 +388,8 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
                                 version,
                                 REQUESTER,
                                 false,
-                                ORIGIN));
+                                ORIGIN,
+                                List.of()));
         if (reply instanceof ObjectRejected rejected
                 && rejected.reason() != Rejection.NO_SUCH_KEY
                 && rejected.reason() != Rejection.NO_SUCH_VERSION) {

@@ -240,7 +240,8 @@ final class ClonePurge {
                 null,
                 purge.requestedBy(),
                 false,
-                RequestOrigin.CLONES);
+                RequestOrigin.CLONES,
+                List.of());
     }
 
     private List<Entry> entries() {

@@ -111,7 +111,8 @@ record CloneSweep(Rows rows, ObjectTables tables) {
                         null,
                         origin.principal(),
                         false,
-                        origin);
+                        origin,
+                        List.of());
         ObjectState state = tables.load(purge);
         effects.apply(
                 purge,

@@ -17,7 +17,6 @@ import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.PutAnnotation;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectAcl;
@@ -142,16 +141,7 @@ final class AnnotationLifetimeTest {
         at.put("other", shared.getLast(), 0);
         var version = new ExactVersion(at.current("k").sequence(), at.current("k").id());
 
-        assertThat(
-                        at.metadata.execute(
-                                new PurgeObject(
-                                        at.command(),
-                                        at.bucket,
-                                        "k",
-                                        version,
-                                        "test",
-                                        false,
-                                        RequestOrigin.UNKNOWN)))
+        assertThat(at.metadata.execute(Given.purge(at.command(), at.bucket, "k", version)))
                 .isInstanceOf(ObjectAccepted.class);
         StreamId sharedPack = shared.getFirst().pack();
         assertThat(at.candidates(CompactionReason.PURGE)).containsExactly(sharedPack);
@@ -345,16 +335,7 @@ final class AnnotationLifetimeTest {
         var other = new ExactVersion(0, at.current("k").id());
         assertThat(restore(thenMs, () -> {})).containsExactly(Outcome.MADE);
 
-        assertThat(
-                        at.metadata.execute(
-                                new PurgeObject(
-                                        at.command(),
-                                        at.bucket,
-                                        "k",
-                                        other,
-                                        "test",
-                                        false,
-                                        RequestOrigin.UNKNOWN)))
+        assertThat(at.metadata.execute(Given.purge(at.command(), at.bucket, "k", other)))
                 .isInstanceOf(ObjectAccepted.class);
 
         assertThat(at.metadata.annotationsAsOf(at.bucket, "k", original, thenMs))

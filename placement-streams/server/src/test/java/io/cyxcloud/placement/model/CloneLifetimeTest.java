@@ -30,6 +30,7 @@ import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.placement.object.core.CloneDecider;
+import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.restore.Point;
 import io.cyxcloud.placement.restore.TestRestore;
 import java.nio.file.Path;
@@ -122,15 +123,7 @@ final class CloneLifetimeTest {
         at.put("k", at.streamed(), 0);
         BucketId newer = clones.snapshot(at.bucket, "newer");
         at.delete("k");
-        at.metadata.execute(
-                new PurgeObject(
-                        at.command(),
-                        at.bucket,
-                        "k",
-                        first.name(),
-                        "test",
-                        false,
-                        RequestOrigin.UNKNOWN));
+        at.metadata.execute(Given.purge(at.command(), at.bucket, "k", first.name()));
         at.advance(30);
         assertThat(at.metadata.object(older, "k")).isEmpty();
         assertThat(at.metadata.object(newer, "k")).isPresent();
@@ -351,18 +344,7 @@ final class CloneLifetimeTest {
         at.metadata.execute(
                 new RestoreFromSnapshot(
                         at.command(), at.bucket, "k", id, null, RequestOrigin.UNKNOWN));
-        assertThat(
-                        at.metadata
-                                .execute(
-                                        new PurgeObject(
-                                                at.command(),
-                                                at.bucket,
-                                                "k",
-                                                name,
-                                                "test",
-                                                false,
-                                                RequestOrigin.UNKNOWN))
-                                .toString())
+        assertThat(at.metadata.execute(Given.purge(at.command(), at.bucket, "k", name)).toString())
                 .contains("purge all versions");
     }
 

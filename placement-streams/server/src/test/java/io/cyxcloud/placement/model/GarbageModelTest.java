@@ -20,7 +20,6 @@ import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
-import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
@@ -28,7 +27,6 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.DiskId;
-import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
@@ -293,16 +291,7 @@ class GarbageModelTest {
                                             random.nextInt(4) == 0 ? 2 * HORIZON_MS : 1_000)));
             if (random.nextInt(3) == 0) {
                 commands.get(partition(key))
-                        .append(
-                                new PurgeObject(
-                                        Given.command(step),
-                                        Given.BUCKET,
-                                        key,
-                                        null,
-                                        "test",
-                                        false,
-                                        RequestOrigin.UNKNOWN),
-                                nowMs);
+                        .append(Given.purge(Given.command(step), Given.BUCKET, key, null), nowMs);
                 truth.purge(key);
             }
         }

@@ -16,7 +16,6 @@ import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
-import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectContent;
 import io.cyxcloud.events.object.ObjectEvent;
@@ -302,9 +301,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     }
 
     void purge(String key) {
-        metadata.execute(
-                new PurgeObject(
-                        command(), bucket, key, null, "test", false, RequestOrigin.UNKNOWN));
+        metadata.execute(Given.purge(command(), bucket, key, null));
     }
 
     ObjectRow current(String key) {

@@ -17,6 +17,7 @@ import io.cyxcloud.events.identity.IdentityCommand.SetAttachment;
 import io.cyxcloud.events.identity.IdentityCommand.SetInlinePolicy;
 import io.cyxcloud.events.identity.IdentityCommand.SetMembership;
 import io.cyxcloud.events.identity.IdentityCommand.SetUserQuota;
+import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.Quota;
@@ -60,6 +61,8 @@ public final class RandomIdentities {
                                             Bytes.copyOf(new byte[60]),
                                             Bytes.copyOf(new byte[8])),
                                     Bytes.copyOf(new byte[56])),
+                            AccessKeyStatus.ACTIVE,
+                            KeyLimits.NONE,
                             atMs);
             case 5, 6 ->
                     new SetAccessKeyStatus(

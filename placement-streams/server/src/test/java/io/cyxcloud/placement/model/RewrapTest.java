@@ -9,7 +9,6 @@ import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
-import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
@@ -20,7 +19,6 @@ import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.ReplicationStatus;
-import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.UploadId;
@@ -33,6 +31,7 @@ import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.object.core.Given;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,16 +146,7 @@ final class RewrapTest {
                         .map(this::rewrap)
                         .toList());
 
-        ObjectReply reply =
-                at.metadata.execute(
-                        new PurgeObject(
-                                at.command(),
-                                at.bucket,
-                                "key",
-                                first,
-                                "test",
-                                false,
-                                RequestOrigin.UNKNOWN));
+        ObjectReply reply = at.metadata.execute(Given.purge(at.command(), at.bucket, "key", first));
 
         assertThat(((ObjectRejected) reply).detail()).contains("shares the same data");
     }

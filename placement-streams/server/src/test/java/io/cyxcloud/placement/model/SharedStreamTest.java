@@ -10,7 +10,6 @@ import io.cyxcloud.events.object.ObjectCommand.AbortUpload;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
@@ -167,16 +166,7 @@ final class SharedStreamTest {
         ExactVersion original = currentVersion("source");
         copy("source", "source");
 
-        assertThat(
-                        at.metadata.execute(
-                                new PurgeObject(
-                                        at.command(),
-                                        at.bucket,
-                                        "source",
-                                        original,
-                                        "test",
-                                        false,
-                                        RequestOrigin.UNKNOWN)))
+        assertThat(at.metadata.execute(Given.purge(at.command(), at.bucket, "source", original)))
                 .isInstanceOf(ObjectAccepted.class);
         at.backUp();
         assertThat(report()).containsExactly("source: source");

@@ -265,15 +265,7 @@ class UndeletionTest {
         at.advance(PackFixture.HORIZON_MS / PackFixture.MINUTE_MS + 1);
         versions().reversed().forEach(one -> delete(one.key(), one.name()));
         DeletedBucket deleted = deleteBucket();
-        execute(
-                new ObjectCommand.PurgeObject(
-                        at.command(),
-                        BUCKET,
-                        "key",
-                        byId ? oldest : null,
-                        "test",
-                        false,
-                        RequestOrigin.UNKNOWN));
+        execute(Given.purge(at.command(), BUCKET, "key", byId ? oldest : null));
         assertThat(undeleteBucket(deleted, 0)).isInstanceOf(BucketDone.class);
         assertThat(undelete(0, true, false))
                 .filteredOn(step -> !step.changes())
@@ -293,9 +285,7 @@ class UndeletionTest {
         VersionName oldest = versions().getLast().name();
         versions().forEach(one -> delete(one.key(), one.name()));
         DeletedBucket deleted = deleteBucket();
-        execute(
-                new ObjectCommand.PurgeObject(
-                        at.command(), BUCKET, "key", oldest, "test", false, RequestOrigin.UNKNOWN));
+        execute(Given.purge(at.command(), BUCKET, "key", oldest));
         assertThat(undeleteBucket(deleted, 0)).isInstanceOf(BucketDone.class);
         assertThat(undelete(0, true, false)).singleElement().matches(step -> !step.changes());
     }

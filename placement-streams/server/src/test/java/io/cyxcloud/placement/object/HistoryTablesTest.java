@@ -6,10 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteCondition.Imported;
-import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.model.MapStore;
 import io.cyxcloud.placement.object.core.Given;
@@ -48,16 +46,7 @@ class HistoryTablesTest {
     @Test
     void anImportMustBeNewerThanThePurgeOfItsKey() {
         apply(100, inline(1, "a"));
-        apply(
-                500,
-                new PurgeObject(
-                        Given.command(2),
-                        Given.BUCKET,
-                        "a",
-                        null,
-                        "",
-                        false,
-                        RequestOrigin.UNKNOWN));
+        apply(500, Given.purge(Given.command(2), Given.BUCKET, "a", null));
         for (long modifiedMs : List.of(500L, 501L)) {
             ObjectCommand command =
                     CommitObject.withoutAnnotations(
@@ -89,16 +78,7 @@ class HistoryTablesTest {
                 new DeleteObject(
                         Given.command(3), Given.BUCKET, "a", new Always(), 1, null, false));
         apply(400, inline(4, "a"));
-        apply(
-                500,
-                new PurgeObject(
-                        Given.command(6),
-                        Given.BUCKET,
-                        "a",
-                        null,
-                        "me",
-                        false,
-                        RequestOrigin.UNKNOWN));
+        apply(500, Given.purge(Given.command(6), Given.BUCKET, "a", null));
         for (long timeMs : new long[] {100, 250, 450, 500}) {
             assertThat(versionAt("a", timeMs)).isZero();
         }

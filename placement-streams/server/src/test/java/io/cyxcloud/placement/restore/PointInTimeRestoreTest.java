@@ -10,12 +10,10 @@ import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.BucketId;
-import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.api.OutOfHistoryException;
@@ -218,16 +216,7 @@ class PointInTimeRestoreTest {
     }
 
     private void purge(String key) {
-        var _ =
-                metadata.execute(
-                        new PurgeObject(
-                                Given.command(++number),
-                                Given.BUCKET,
-                                key,
-                                null,
-                                "me",
-                                false,
-                                RequestOrigin.UNKNOWN));
+        var _ = metadata.execute(Given.purge(Given.command(++number), Given.BUCKET, key, null));
     }
 
     /** If the as-of listing misses a key, the restore must not delete that key. */

@@ -27,10 +27,12 @@ import io.cyxcloud.events.disk.DiskCommand.DeleteShards;
 import io.cyxcloud.events.disk.DiskEvent.DiskJoined;
 import io.cyxcloud.events.disk.DiskEvent.DiskSuspected;
 import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
+import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.notification.EventType;
 import io.cyxcloud.events.notification.NotificationRule;
@@ -320,7 +322,14 @@ class PlacementTopologyTest {
         pipe(
                 Topics.IDENTITY_COMMANDS,
                 RecordKeys.ofText(accessKey),
-                new CreateAccessKey(Given.command(2), "alice", accessKey, secret, 6));
+                new CreateAccessKey(
+                        Given.command(2),
+                        "alice",
+                        accessKey,
+                        secret,
+                        AccessKeyStatus.ACTIVE,
+                        KeyLimits.NONE,
+                        6));
         pipe(Topics.IDENTITY_COMMANDS, RecordKeys.ofText("alice"), create);
 
         IdentityView view = served.identity(0);

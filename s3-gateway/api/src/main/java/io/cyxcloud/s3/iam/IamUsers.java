@@ -11,6 +11,7 @@ import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteUser;
 import io.cyxcloud.events.identity.IdentityCommand.SetAccessKeyStatus;
+import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.s3.protocol.core.IsoTime;
@@ -125,6 +126,8 @@ final class IamUsers {
                                 user.name(),
                                 pair.accessKey(),
                                 call.directory().encrypt(pair),
+                                AccessKeyStatus.ACTIVE,
+                                KeyLimits.NONE,
                                 call.nowMs()));
         out.open("AccessKey")
                 .text("UserName", user.name())

@@ -378,7 +378,8 @@ class BucketMigrationTest {
     private void purge(String key) {
         var id = new CommandId(UUID.randomUUID());
         metadata.execute(
-                new PurgeObject(id, bucket, key, null, "me", false, RequestOrigin.UNKNOWN));
+                new PurgeObject(
+                        id, bucket, key, null, "me", false, RequestOrigin.UNKNOWN, List.of()));
     }
 
     private void attach() {

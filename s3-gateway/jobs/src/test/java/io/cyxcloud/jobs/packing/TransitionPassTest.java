@@ -176,7 +176,8 @@ class TransitionPassTest {
                                         null,
                                         "test",
                                         false,
-                                        RequestOrigin.UNKNOWN));
+                                        RequestOrigin.UNKNOWN,
+                                        List.of()));
 
         run();
 

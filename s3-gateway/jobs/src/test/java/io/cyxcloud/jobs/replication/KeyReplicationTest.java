@@ -215,7 +215,15 @@ class KeyReplicationTest {
         assertThat(commands).isNotEmpty();
         var id = new CommandId(UUID.randomUUID());
         metadata.execute(
-                new PurgeObject(id, row(TO).bucket(), "k", null, "", false, RequestOrigin.UNKNOWN));
+                new PurgeObject(
+                        id,
+                        row(TO).bucket(),
+                        "k",
+                        null,
+                        "",
+                        false,
+                        RequestOrigin.UNKNOWN,
+                        List.of()));
         commands.clear();
 
         replicate(Scope.DELIVERED);
@@ -231,7 +239,15 @@ class KeyReplicationTest {
         put(TO, "1");
         var id = new CommandId(UUID.randomUUID());
         var purge =
-                new PurgeObject(id, row(TO).bucket(), "k", null, "", false, RequestOrigin.UNKNOWN);
+                new PurgeObject(
+                        id,
+                        row(TO).bucket(),
+                        "k",
+                        null,
+                        "",
+                        false,
+                        RequestOrigin.UNKNOWN,
+                        List.of());
         afterPurgeCheck = () -> metadata.execute(purge);
         commands.clear();
 

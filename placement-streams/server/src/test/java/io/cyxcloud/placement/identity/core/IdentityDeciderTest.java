@@ -68,7 +68,14 @@ class IdentityDeciderTest {
     }
 
     private static CreateAccessKey createKey(String accessKey) {
-        return new CreateAccessKey(Given.command(2), "alice", accessKey, SECRET, 200);
+        return new CreateAccessKey(
+                Given.command(2),
+                "alice",
+                accessKey,
+                SECRET,
+                AccessKeyStatus.ACTIVE,
+                KeyLimits.NONE,
+                200);
     }
 
     private static SetAccessKeyStatus set(AccessKeyStatus status) {

@@ -5,6 +5,7 @@ import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectContent;
 import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectTemplate;
@@ -16,15 +17,18 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.WrappedKey;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Builds deterministic test values from small numbers. */
 public final class Given {
@@ -54,6 +58,13 @@ public final class Given {
 
     public static CommandId command(long number) {
         return new CommandId(id(number));
+    }
+
+    /** Returns a purge that bypasses no lock and reaches no deleted relative. */
+    public static PurgeObject purge(
+            CommandId id, BucketId bucket, String key, @Nullable VersionName version) {
+        return new PurgeObject(
+                id, bucket, key, version, "test", false, RequestOrigin.UNKNOWN, List.of());
     }
 
     public static UploadId upload(long number) {

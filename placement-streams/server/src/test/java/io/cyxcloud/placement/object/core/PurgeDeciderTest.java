@@ -61,7 +61,8 @@ class PurgeDeciderTest {
                         version,
                         "somebody",
                         bypassGovernance,
-                        RequestOrigin.UNKNOWN),
+                        RequestOrigin.UNKNOWN,
+                        List.of()),
                 LOG_MS);
     }
 

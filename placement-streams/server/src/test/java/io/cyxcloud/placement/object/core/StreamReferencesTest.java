@@ -12,7 +12,6 @@ import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.object.PartReference;
 import io.cyxcloud.events.object.UploadPart;
@@ -157,16 +156,7 @@ class StreamReferencesTest {
         ObjectRow past = requireNonNull(state.row());
         var _ = commit(2);
         state = state.withHistory(new KeyHistory(List.of(past, past), Set.of(), 0));
-        assertThat(
-                        when(
-                                new PurgeObject(
-                                        Given.command(3),
-                                        Given.BUCKET,
-                                        "k",
-                                        null,
-                                        "me",
-                                        false,
-                                        RequestOrigin.UNKNOWN)))
+        assertThat(when(Given.purge(Given.command(3), Given.BUCKET, "k", null)))
                 .containsExactly(
                         released(2, version(2)),
                         new StreamReleased(
@@ -213,16 +203,7 @@ class StreamReferencesTest {
                         new KeyHistory(List.of(past), Set.of(), 0, List.of(), List.of(), parts));
         VersionName current = new VersionName.ExactVersion(0, requireNonNull(state.row()).id());
 
-        assertThat(
-                        when(
-                                new PurgeObject(
-                                        Given.command(3),
-                                        Given.BUCKET,
-                                        "k",
-                                        current,
-                                        "me",
-                                        false,
-                                        RequestOrigin.UNKNOWN)))
+        assertThat(when(Given.purge(Given.command(3), Given.BUCKET, "k", current)))
                 .containsExactly(
                         released(2, version(2)),
                         new StreamReleased(
