@@ -707,7 +707,7 @@ public sealed interface ObjectCommand {
      *
      * @param id the snapshot or fork
      * @param step the change
-     * @param lockedUntilMs the end of the lock, Unix ms; 0 for other steps
+     * @param lockedUntilMs the end of the lock, Unix ms; 0 unless the step is LOCK or CONFIRM
      */
     record ChangeClone(
             CommandId commandId, BucketId bucket, BucketId id, CloneStep step, long lockedUntilMs)

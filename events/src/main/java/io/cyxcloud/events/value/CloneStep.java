@@ -6,7 +6,7 @@ public enum CloneStep {
      * Ends the pause of writes. Rejected if it has expired, because the cut may be inconsistent.
      */
     RESUME,
-    /** Makes the clone ready, unless a snapshot already has its name. */
+    /** Makes the clone ready with its lock, unless a snapshot already has its name. */
     CONFIRM,
     /** Extends the lock. */
     LOCK,

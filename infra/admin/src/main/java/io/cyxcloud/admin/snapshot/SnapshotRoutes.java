@@ -76,10 +76,7 @@ public final class SnapshotRoutes {
             checkLock(caller, request);
         }
         BucketId bucket = detached(request.bucket()).bucket();
-        BucketId id = clones().snapshot(bucket, request.name());
-        if (request.lockedUntilMs() != 0) {
-            clones().lock(bucket, id, request.lockedUntilMs());
-        }
+        var _ = clones().snapshot(bucket, request.name(), request.lockedUntilMs());
         collector().releaseAttempts(bucket, request.name());
         return new SnapshotApi.Created(
                 new SnapshotAlias(request.bucket(), request.name()).toString());

@@ -132,7 +132,7 @@ class CheckpointIT {
     private void stopsAtEveryStage() throws Exception {
         for (CheckpointStage stage : CheckpointStage.values()) {
             // Each change is copied on write, which a replay from a checkpoint must repeat.
-            clones.snapshot(bucketId, stage.name());
+            clones.snapshot(bucketId, stage.name(), 0);
             change(stage.name());
             if (stage == CheckpointStage.DELETE) {
                 assertThat(logStart(Topics.OBJECT_COMMANDS)).isZero();
@@ -146,7 +146,7 @@ class CheckpointIT {
         }
         assertThat(logStart(Topics.OBJECT_COMMANDS)).isPositive();
         clones.drop(bucketId, clones.of(bucketId).getFirst().id());
-        clones.snapshot(bucketId, "tail");
+        clones.snapshot(bucketId, "tail", 0);
         change("tail");
         new CloneCollector(clones, _ -> true).run(System.currentTimeMillis());
         assertReplayMatchesLiveState("from-checkpoint");

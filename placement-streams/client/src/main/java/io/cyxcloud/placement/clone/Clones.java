@@ -38,9 +38,13 @@ public record Clones(Metadata metadata) {
     static final List<Integer> FIRST = List.of(0);
     private static final int ATTEMPTS_MAX = 3;
 
-    /** Takes a snapshot, and returns its id. */
-    public BucketId snapshot(BucketId source, String name) {
-        return create(source, source::newSnapshot, name, null);
+    /**
+     * Takes a snapshot, and returns its id. It appears with its lock, or not at all.
+     *
+     * @param lockedUntilMs the end of the lock, Unix ms; 0 for none
+     */
+    public BucketId snapshot(BucketId source, String name, long lockedUntilMs) {
+        return create(source, source::newSnapshot, name, null, lockedUntilMs);
     }
 
     /**
@@ -48,14 +52,15 @@ public record Clones(Metadata metadata) {
      * the returned id.
      */
     public BucketId fork(BucketId source, @Nullable BucketId snapshot, String name) {
-        return create(source, source::newFork, name, snapshot);
+        return create(source, source::newFork, name, snapshot, 0);
     }
 
     private BucketId create(
             BucketId source,
             Function<UUID, BucketId> ids,
             String name,
-            @Nullable BucketId snapshot) {
+            @Nullable BucketId snapshot,
+            long lockedUntilMs) {
         for (int attempt = 1; ; attempt++) {
             BucketId id = ids.apply(UUID.randomUUID());
             try {
@@ -64,7 +69,12 @@ public record Clones(Metadata metadata) {
                         new CreateClone(
                                 new CommandId(UUID.randomUUID()), source, id, name, snapshot));
                 step(partitions(), source, id, CloneStep.RESUME, 0);
-                step(FIRST, source, id, CloneStep.CONFIRM, 0);
+                if (lockedUntilMs != 0) {
+                    // The collector aborts an abandoned attempt only if a partition has no lock.
+                    List<Integer> others = partitions().stream().skip(1).toList();
+                    step(others, source, id, CloneStep.LOCK, lockedUntilMs);
+                }
+                step(FIRST, source, id, CloneStep.CONFIRM, lockedUntilMs);
                 return id;
             } catch (CloneException e) {
                 drop(source, id, CloneStep.ABORT);

@@ -270,7 +270,7 @@ final class AnnotationLifetimeTest {
         grant("revoked");
         Point then =
                 fromSnapshot
-                        ? Point.of(new Clones(at.metadata).snapshot(at.bucket, "s"))
+                        ? Point.of(new Clones(at.metadata).snapshot(at.bucket, "s", 0))
                         : Point.at(at.nowMs);
         grant("reader");
         var retention = Retention.withoutEventHold(LockMode.COMPLIANCE, 2 * at.nowMs);
@@ -360,7 +360,7 @@ final class AnnotationLifetimeTest {
         deleteVersion(at.current("k")); // The annotated version is current again.
         Clones clones = new Clones(at.metadata);
         BucketId fork = clones.fork(at.bucket, null, "fork");
-        BucketId snapshot = clones.snapshot(at.bucket, "s");
+        BucketId snapshot = clones.snapshot(at.bucket, "s", 0);
         assertThat(at.metadata.size(List.of(fork))).isEqualTo(annotated);
 
         at.metadata.execute(

@@ -17,13 +17,16 @@ import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectCommand.UpdateEncryption;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CloneStep;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.api.row.ObjectRow;
@@ -33,6 +36,8 @@ import io.cyxcloud.placement.object.core.CloneDecider;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.restore.Point;
 import io.cyxcloud.placement.restore.TestRestore;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -41,11 +46,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the creation, the locks and the removal of snapshots and forks. */
 final class CloneLifetimeTest {
@@ -83,10 +90,46 @@ final class CloneLifetimeTest {
         assertThat(at.objects).allMatch(task -> task.rows("Beov").isEmpty());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void aSnapshotWhoseCreatorDiesHasItsLockOrDisappears(int stepCount) {
+        long untilMs = at.nowMs + 500 * PackFixture.MINUTE_MS;
+        assertThatThrownBy(() -> dyingAfter(stepCount).snapshot(at.bucket, "s", untilMs))
+                .hasMessage("killed");
+        boolean exists = clones.findSnapshot(at.bucket, "s").isPresent();
+        assertThat(exists).isEqualTo(stepCount == 4);
+        if (!exists) {
+            at.advance(30);
+            collect();
+        }
+        for (int partition = 0; partition < PackFixture.OBJECT_PARTITIONS; partition++) {
+            var query = new FindClones(partition, at.bucket, null, Bytes.EMPTY);
+            assertThat(at.metadata.clones(query).clones())
+                    .extracting(one -> one.of().lockedUntilMs())
+                    .isEqualTo(exists ? List.of(untilMs) : List.of());
+        }
+    }
+
+    private Clones dyingAfter(int stepCount) {
+        var steps = new AtomicInteger();
+        InvocationHandler handler =
+                (_, method, arguments) -> {
+                    Object result = method.invoke(at.metadata, arguments);
+                    if (method.getName().equals("executeIn")
+                            && steps.incrementAndGet() == stepCount) {
+                        throw new IllegalStateException("killed");
+                    }
+                    return result;
+                };
+        Class<?>[] types = {Metadata.class};
+        return new Clones(
+                (Metadata) Proxy.newProxyInstance(getClass().getClassLoader(), types, handler));
+    }
+
     @Test
     void aLockPreventsDeletionAndPurgeUntilItEnds() {
         StreamId stream = Objects.requireNonNull(at.putPack("current", "deleted"));
-        BucketId id = clones.snapshot(at.bucket, "s");
+        BucketId id = clones.snapshot(at.bucket, "s", 0);
         clones.lock(at.bucket, id, at.nowMs + 500 * PackFixture.MINUTE_MS);
         at.delete("deleted");
         at.advance(400);
@@ -119,9 +162,9 @@ final class CloneLifetimeTest {
                         null));
         at.put("k", at.streamed(), 0);
         ObjectRow first = at.current("k");
-        BucketId older = clones.snapshot(at.bucket, "older");
+        BucketId older = clones.snapshot(at.bucket, "older", 0);
         at.put("k", at.streamed(), 0);
-        BucketId newer = clones.snapshot(at.bucket, "newer");
+        BucketId newer = clones.snapshot(at.bucket, "newer", 0);
         at.delete("k");
         at.metadata.execute(Given.purge(at.command(), at.bucket, "k", first.name()));
         at.advance(30);
@@ -226,11 +269,11 @@ final class CloneLifetimeTest {
     @Test
     void spaceIsExclusiveOnlyIfNothingElseHasTheVersion() {
         List.of("shared", "own", "tagged").forEach(key -> at.put(key, at.streamed(), 0));
-        BucketId first = clones.snapshot(at.bucket, "first");
+        BucketId first = clones.snapshot(at.bucket, "first", 0);
         at.delete("own");
         at.metadata.execute(
                 new TagObject(at.command(), at.bucket, "tagged", null, Map.of("a", "b"), at.nowMs));
-        BucketId second = clones.snapshot(at.bucket, "second");
+        BucketId second = clones.snapshot(at.bucket, "second", 0);
         at.delete("shared");
         assertThat(clones.exclusiveBytes(at.bucket)).isEqualTo(Map.of(first, 400L));
         clones.drop(at.bucket, first);
@@ -242,7 +285,7 @@ final class CloneLifetimeTest {
     @Test
     void aReleasedSnapshotStopsCountingBeforeTheNextPass() {
         at.put("k", at.streamed(), 0);
-        BucketId id = clones.snapshot(at.bucket, "a");
+        BucketId id = clones.snapshot(at.bucket, "a", 0);
         at.delete("k");
         var snapshot = clones.findSnapshot(at.bucket, "a").orElseThrow();
 
@@ -257,7 +300,7 @@ final class CloneLifetimeTest {
         at.put("k", at.streamed(), 0);
         List<BucketId> snapshots = new ArrayList<>();
         for (String name : List.of("a", "b", "c")) {
-            snapshots.add(clones.snapshot(at.bucket, name));
+            snapshots.add(clones.snapshot(at.bucket, name, 0));
             at.metadata.execute(
                     new TagObject(at.command(), at.bucket, "k", null, Map.of("t", name), at.nowMs));
         }
@@ -334,7 +377,7 @@ final class CloneLifetimeTest {
                         null));
         at.putPack("k");
         VersionName name = at.current("k").name();
-        BucketId id = clones.snapshot(at.bucket, "s");
+        BucketId id = clones.snapshot(at.bucket, "s", 0);
         at.metadata.execute(
                 new TagObject(at.command(), at.bucket, "k", null, Map.of("hold", "1"), at.nowMs));
         at.delete("k");
@@ -352,7 +395,7 @@ final class CloneLifetimeTest {
     void aRestoreUndoesAChangeOfTheEncryptionKey() {
         at.putPack("k");
         ObjectRow row = at.current("k");
-        BucketId id = clones.snapshot(at.bucket, "s");
+        BucketId id = clones.snapshot(at.bucket, "s", 0);
         at.metadata.execute(
                 new UpdateEncryption(
                         at.command(),

@@ -138,7 +138,7 @@ final class CloneModelTest {
                 }
             }
             case 9 -> copy(pick(List.copyOf(model.keySet())), bucket, key);
-            case 10, 11 -> cloned(clones.snapshot(bucket, "s" + at.nowMs), bucket, bucket);
+            case 10, 11 -> cloned(clones.snapshot(bucket, "s" + at.nowMs, 0), bucket, bucket);
             case 12 -> {
                 BucketId from = pick(List.copyOf(model.keySet()));
                 BucketId source = from.isSnapshot() ? sourceOf(from) : from;

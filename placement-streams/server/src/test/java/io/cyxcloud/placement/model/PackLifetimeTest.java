@@ -312,7 +312,7 @@ final class PackLifetimeTest {
     @Test
     void theRestoreOfASnapshotFollowsARelocationThatOvertookIt() {
         StreamId old = at.putPack("key");
-        Point snapshot = Point.of(new Clones(at.metadata).snapshot(at.bucket, "s"));
+        Point snapshot = Point.of(new Clones(at.metadata).snapshot(at.bucket, "s", 0));
         at.delete("key");
 
         restore(

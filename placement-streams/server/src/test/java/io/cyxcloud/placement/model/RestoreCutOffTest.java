@@ -64,7 +64,7 @@ final class RestoreCutOffTest {
     }
 
     private Point snapshot() {
-        return Point.of(new Clones(at.metadata).snapshot(at.bucket, "s"));
+        return Point.of(new Clones(at.metadata).snapshot(at.bucket, "s", 0));
     }
 
     private List<String> keys() {

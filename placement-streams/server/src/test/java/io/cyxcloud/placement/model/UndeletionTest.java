@@ -279,7 +279,7 @@ class UndeletionTest {
     void purgeOfOneVersionInADeletedSourceIsReportedForTheOthers() {
         setVersioning(BucketVersioning.ENABLED);
         var clones = new Clones(metadata);
-        clones.drop(BUCKET, clones.snapshot(BUCKET, "gone"));
+        clones.drop(BUCKET, clones.snapshot(BUCKET, "gone", 0));
         put("key");
         put("key");
         VersionName oldest = versions().getLast().name();
@@ -346,7 +346,7 @@ class UndeletionTest {
                 .filteredOn(setting -> metadata.setting("b", setting).isPresent())
                 .containsExactly(BucketSetting.POLICY, BucketSetting.QUOTA);
         assertThat(metadata.deletedBuckets("")).isEmpty();
-        assertThat(new Clones(metadata).snapshot(BUCKET, "unfenced")).isNotNull();
+        assertThat(new Clones(metadata).snapshot(BUCKET, "unfenced", 0)).isNotNull();
     }
 
     @Test

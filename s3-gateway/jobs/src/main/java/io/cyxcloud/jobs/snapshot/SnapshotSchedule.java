@@ -3,13 +3,11 @@ package io.cyxcloud.jobs.snapshot;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.BucketId;
-import io.cyxcloud.events.value.Clone;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.clone.Clones;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
@@ -66,7 +64,9 @@ public record SnapshotSchedule(long everyMinutes, int keep, long lockMinutes) {
         String name = nameAt(nowMs);
         try {
             if (clones.findSnapshot(bucket.bucket(), name).isEmpty()) {
-                var _ = clones.snapshot(bucket.bucket(), name);
+                long lockedUntilMs =
+                        lockMinutes == 0 ? 0 : nowMs + TimeUnit.MINUTES.toMillis(lockMinutes);
+                var _ = clones.snapshot(bucket.bucket(), name, lockedUntilMs);
             }
         } finally {
             retain(clones, bucket, nowMs); // The bucket may have reached its limit.
@@ -75,19 +75,8 @@ public record SnapshotSchedule(long everyMinutes, int keep, long lockMinutes) {
 
     private void retain(Clones clones, BucketRow row, long nowMs) {
         BucketId bucket = row.bucket();
-        List<Clone> newestFirst =
-                clones.of(bucket).reversed().stream()
-                        .filter(one -> one.id().isSnapshot() && one.name().startsWith(PREFIX))
-                        .toList();
-        newestFirst.stream()
-                .limit(1)
-                .filter(one -> lockMinutes > 0 && one.lockedUntilMs() == 0)
-                .forEach(one ->
-                        clones.lock(
-                                bucket,
-                                one.id(),
-                                one.createdMs() + TimeUnit.MINUTES.toMillis(lockMinutes)));
-        newestFirst.stream()
+        clones.of(bucket).reversed().stream()
+                .filter(one -> one.id().isSnapshot() && one.name().startsWith(PREFIX))
                 .skip(keep)
                 .filter(one ->
                         one.lockedUntilMs() < nowMs

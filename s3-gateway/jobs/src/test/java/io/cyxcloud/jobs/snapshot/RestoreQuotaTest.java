@@ -88,7 +88,7 @@ class RestoreQuotaTest {
         Point second = Point.at(nowMs.get());
         assertThat(restore("k", first, QUOTA)).isEqualTo(Outcome.MADE);
 
-        Point snapshot = Point.of(new Clones(metadata).snapshot(bucket, "s"));
+        Point snapshot = Point.of(new Clones(metadata).snapshot(bucket, "s", 0));
         assertThat(restore("k", second, QUOTA)).isEqualTo(Outcome.IMPOSSIBLE);
         delete("k");
         assertThat(restore("k", snapshot, QUOTA)).isEqualTo(Outcome.IMPOSSIBLE);

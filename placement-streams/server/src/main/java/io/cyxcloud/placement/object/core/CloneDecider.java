@@ -129,7 +129,7 @@ public final class CloneDecider {
                             ? rejected(
                                     Rejection.BUCKET_EXISTS,
                                     "the snapshot " + clone.name() + " already exists")
-                            : changed(clone.withState(CloneState.READY));
+                            : changed(confirmed(clone, command.lockedUntilMs()));
             case LOCK ->
                     command.lockedUntilMs() < clone.lockedUntilMs()
                             ? locked(clone)
@@ -144,6 +144,12 @@ public final class CloneDecider {
                             : changed(clone.withState(CloneState.DROPPED));
             case SWEEP -> unchanged;
         };
+    }
+
+    /** A repeated confirmation must not shorten the lock. */
+    private static Clone confirmed(Clone clone, long lockedUntilMs) {
+        return clone.withState(CloneState.READY)
+                .withLock(Math.max(clone.lockedUntilMs(), lockedUntilMs));
     }
 
     private static boolean isNameTaken(ClonesRow row, Clone clone) {
