@@ -345,6 +345,30 @@ class KeyReplicationTest {
         assertThat(exceptions()).hasSize(isHidden ? 1 : 0);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"PUT", "DELETE"})
+    void anUndeletedOldVersionDoesNotStayCurrentAtAnotherStore(String later) throws IOException {
+        target = new ReplicationTarget("other", TO, false);
+        addRules();
+        put(FROM, "1");
+        client.call(S3Request.of(later, FROM, "k"));
+        replicate(Scope.PENDING);
+        List<ListedKeyVersion> before = versions(TO);
+        client.call(
+                S3Request.of("DELETE", FROM, "k").with("versionId", versions(FROM).getLast().id()));
+        undelete();
+
+        replicate(Scope.PENDING);
+
+        assertThat(versions(TO).getFirst().etag()).isEqualTo(before.getFirst().etag());
+        replicate(Scope.DELIVERED);
+        assertThat(versions(TO))
+                .extracting(ListedKeyVersion::id)
+                .hasSize(4)
+                .endsWith(before.getFirst().id(), before.getLast().id());
+        assertThat(exceptions()).isEmpty();
+    }
+
     @Test
     void anUndeletedVersionKeepsItsIdWhenItIsSentAgain() throws IOException {
         addRules();
