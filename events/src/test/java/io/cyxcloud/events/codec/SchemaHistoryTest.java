@@ -86,6 +86,15 @@ class SchemaHistoryTest {
                 .containsExactly("A: version 1 cannot read version 2");
     }
 
+    /** Otherwise no later version could add a symbol. Folds reject newer schemas regardless. */
+    @Test
+    void everyEnumHasADefault() throws IOException {
+        assertThat(history().schemas())
+                .allSatisfy(schema ->
+                        assertThat(schema.toString())
+                                .doesNotContainPattern("\"symbols\":\\[[^]]*](?!,\"default\")"));
+    }
+
     @Test
     void everyRecordAndFieldIsDocumented() throws IOException {
         for (Schema schema : history().schemas()) {
