@@ -184,18 +184,6 @@ public sealed interface ObjectCommand {
         public PurgeObject {
             deletedRelatives = List.copyOf(deletedRelatives);
         }
-
-        /** Creates a command that reaches no deleted relative. */
-        public PurgeObject(
-                CommandId commandId,
-                BucketId bucket,
-                String key,
-                @Nullable VersionName version,
-                String requestedBy,
-                boolean bypassGovernance,
-                RequestOrigin origin) {
-            this(commandId, bucket, key, version, requestedBy, bypassGovernance, origin, List.of());
-        }
     }
 
     /**
@@ -735,7 +723,7 @@ public sealed interface ObjectCommand {
      *
      * @param id the snapshot or fork
      * @param step the change
-     * @param lockedUntilMs the end of the lock, Unix ms; 0 for other steps
+     * @param lockedUntilMs the end of the lock, Unix ms; 0 unless the step is LOCK or CONFIRM
      */
     record ChangeClone(
             CommandId commandId, BucketId bucket, BucketId id, CloneStep step, long lockedUntilMs)

@@ -17,21 +17,27 @@ import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectCommand.UpdateEncryption;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CloneStep;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.placement.object.core.CloneDecider;
+import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.restore.Point;
 import io.cyxcloud.placement.restore.TestRestore;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -40,11 +46,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the creation, the locks and the removal of snapshots and forks. */
 final class CloneLifetimeTest {
@@ -82,10 +90,46 @@ final class CloneLifetimeTest {
         assertThat(at.objects).allMatch(task -> task.rows("Beov").isEmpty());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void aSnapshotWhoseCreatorDiesHasItsLockOrDisappears(int stepCount) {
+        long untilMs = at.nowMs + 500 * PackFixture.MINUTE_MS;
+        assertThatThrownBy(() -> dyingAfter(stepCount).snapshot(at.bucket, "s", untilMs))
+                .hasMessage("killed");
+        boolean exists = clones.findSnapshot(at.bucket, "s").isPresent();
+        assertThat(exists).isEqualTo(stepCount == 4);
+        if (!exists) {
+            at.advance(30);
+            collect();
+        }
+        for (int partition = 0; partition < PackFixture.OBJECT_PARTITIONS; partition++) {
+            var query = new FindClones(partition, at.bucket, null, Bytes.EMPTY);
+            assertThat(at.metadata.clones(query).clones())
+                    .extracting(one -> one.of().lockedUntilMs())
+                    .isEqualTo(exists ? List.of(untilMs) : List.of());
+        }
+    }
+
+    private Clones dyingAfter(int stepCount) {
+        var steps = new AtomicInteger();
+        InvocationHandler handler =
+                (_, method, arguments) -> {
+                    Object result = method.invoke(at.metadata, arguments);
+                    if (method.getName().equals("executeIn")
+                            && steps.incrementAndGet() == stepCount) {
+                        throw new IllegalStateException("killed");
+                    }
+                    return result;
+                };
+        Class<?>[] types = {Metadata.class};
+        return new Clones(
+                (Metadata) Proxy.newProxyInstance(getClass().getClassLoader(), types, handler));
+    }
+
     @Test
     void aLockPreventsDeletionAndPurgeUntilItEnds() {
         StreamId stream = Objects.requireNonNull(at.putPack("current", "deleted"));
-        BucketId id = clones.snapshot(at.bucket, "s");
+        BucketId id = clones.snapshot(at.bucket, "s", 0);
         clones.lock(at.bucket, id, at.nowMs + 500 * PackFixture.MINUTE_MS);
         at.delete("deleted");
         at.advance(400);
@@ -118,19 +162,11 @@ final class CloneLifetimeTest {
                         null));
         at.put("k", at.streamed(), 0);
         ObjectRow first = at.current("k");
-        BucketId older = clones.snapshot(at.bucket, "older");
+        BucketId older = clones.snapshot(at.bucket, "older", 0);
         at.put("k", at.streamed(), 0);
-        BucketId newer = clones.snapshot(at.bucket, "newer");
+        BucketId newer = clones.snapshot(at.bucket, "newer", 0);
         at.delete("k");
-        at.metadata.execute(
-                new PurgeObject(
-                        at.command(),
-                        at.bucket,
-                        "k",
-                        first.name(),
-                        "test",
-                        false,
-                        RequestOrigin.UNKNOWN));
+        at.metadata.execute(Given.purge(at.command(), at.bucket, "k", first.name()));
         at.advance(30);
         assertThat(at.metadata.object(older, "k")).isEmpty();
         assertThat(at.metadata.object(newer, "k")).isPresent();
@@ -233,11 +269,11 @@ final class CloneLifetimeTest {
     @Test
     void spaceIsExclusiveOnlyIfNothingElseHasTheVersion() {
         List.of("shared", "own", "tagged").forEach(key -> at.put(key, at.streamed(), 0));
-        BucketId first = clones.snapshot(at.bucket, "first");
+        BucketId first = clones.snapshot(at.bucket, "first", 0);
         at.delete("own");
         at.metadata.execute(
                 new TagObject(at.command(), at.bucket, "tagged", null, Map.of("a", "b"), at.nowMs));
-        BucketId second = clones.snapshot(at.bucket, "second");
+        BucketId second = clones.snapshot(at.bucket, "second", 0);
         at.delete("shared");
         assertThat(clones.exclusiveBytes(at.bucket)).isEqualTo(Map.of(first, 400L));
         clones.drop(at.bucket, first);
@@ -249,7 +285,7 @@ final class CloneLifetimeTest {
     @Test
     void aReleasedSnapshotStopsCountingBeforeTheNextPass() {
         at.put("k", at.streamed(), 0);
-        BucketId id = clones.snapshot(at.bucket, "a");
+        BucketId id = clones.snapshot(at.bucket, "a", 0);
         at.delete("k");
         var snapshot = clones.findSnapshot(at.bucket, "a").orElseThrow();
 
@@ -264,7 +300,7 @@ final class CloneLifetimeTest {
         at.put("k", at.streamed(), 0);
         List<BucketId> snapshots = new ArrayList<>();
         for (String name : List.of("a", "b", "c")) {
-            snapshots.add(clones.snapshot(at.bucket, name));
+            snapshots.add(clones.snapshot(at.bucket, name, 0));
             at.metadata.execute(
                     new TagObject(at.command(), at.bucket, "k", null, Map.of("t", name), at.nowMs));
         }
@@ -341,7 +377,7 @@ final class CloneLifetimeTest {
                         null));
         at.putPack("k");
         VersionName name = at.current("k").name();
-        BucketId id = clones.snapshot(at.bucket, "s");
+        BucketId id = clones.snapshot(at.bucket, "s", 0);
         at.metadata.execute(
                 new TagObject(at.command(), at.bucket, "k", null, Map.of("hold", "1"), at.nowMs));
         at.delete("k");
@@ -351,18 +387,7 @@ final class CloneLifetimeTest {
         at.metadata.execute(
                 new RestoreFromSnapshot(
                         at.command(), at.bucket, "k", id, null, RequestOrigin.UNKNOWN));
-        assertThat(
-                        at.metadata
-                                .execute(
-                                        new PurgeObject(
-                                                at.command(),
-                                                at.bucket,
-                                                "k",
-                                                name,
-                                                "test",
-                                                false,
-                                                RequestOrigin.UNKNOWN))
-                                .toString())
+        assertThat(at.metadata.execute(Given.purge(at.command(), at.bucket, "k", name)).toString())
                 .contains("purge all versions");
     }
 
@@ -370,7 +395,7 @@ final class CloneLifetimeTest {
     void aRestoreUndoesAChangeOfTheEncryptionKey() {
         at.putPack("k");
         ObjectRow row = at.current("k");
-        BucketId id = clones.snapshot(at.bucket, "s");
+        BucketId id = clones.snapshot(at.bucket, "s", 0);
         at.metadata.execute(
                 new UpdateEncryption(
                         at.command(),

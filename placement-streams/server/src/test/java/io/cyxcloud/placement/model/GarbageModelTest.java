@@ -316,16 +316,7 @@ class GarbageModelTest {
                                             random.nextInt(4) == 0 ? 2 * HORIZON_MS : 1_000)));
             if (random.nextInt(3) == 0) {
                 commands.get(partition(key))
-                        .append(
-                                new PurgeObject(
-                                        Given.command(step),
-                                        Given.BUCKET,
-                                        key,
-                                        null,
-                                        "test",
-                                        false,
-                                        RequestOrigin.UNKNOWN),
-                                nowMs);
+                        .append(Given.purge(Given.command(step), Given.BUCKET, key, null), nowMs);
                 truth.purge(key);
             }
         }

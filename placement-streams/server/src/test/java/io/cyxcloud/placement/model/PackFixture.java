@@ -317,9 +317,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     }
 
     void purge(String key) {
-        metadata.execute(
-                new PurgeObject(
-                        command(), bucket, key, null, "test", false, RequestOrigin.UNKNOWN));
+        metadata.execute(Given.purge(command(), bucket, key, null));
     }
 
     ObjectRow current(String key) {

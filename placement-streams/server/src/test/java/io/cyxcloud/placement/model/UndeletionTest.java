@@ -265,15 +265,7 @@ class UndeletionTest {
         at.advance(PackFixture.HORIZON_MS / PackFixture.MINUTE_MS + 1);
         versions().reversed().forEach(one -> delete(one.key(), one.name()));
         DeletedBucket deleted = deleteBucket();
-        execute(
-                new ObjectCommand.PurgeObject(
-                        at.command(),
-                        BUCKET,
-                        "key",
-                        byId ? oldest : null,
-                        "test",
-                        false,
-                        RequestOrigin.UNKNOWN));
+        execute(Given.purge(at.command(), BUCKET, "key", byId ? oldest : null));
         assertThat(undeleteBucket(deleted, 0)).isInstanceOf(BucketDone.class);
         assertThat(undelete(0, true, false))
                 .filteredOn(step -> !step.changes())
@@ -287,15 +279,13 @@ class UndeletionTest {
     void purgeOfOneVersionInADeletedSourceIsReportedForTheOthers() {
         setVersioning(BucketVersioning.ENABLED);
         var clones = new Clones(metadata);
-        clones.drop(BUCKET, clones.snapshot(BUCKET, "gone"));
+        clones.drop(BUCKET, clones.snapshot(BUCKET, "gone", 0));
         put("key");
         put("key");
         VersionName oldest = versions().getLast().name();
         versions().forEach(one -> delete(one.key(), one.name()));
         DeletedBucket deleted = deleteBucket();
-        execute(
-                new ObjectCommand.PurgeObject(
-                        at.command(), BUCKET, "key", oldest, "test", false, RequestOrigin.UNKNOWN));
+        execute(Given.purge(at.command(), BUCKET, "key", oldest));
         assertThat(undeleteBucket(deleted, 0)).isInstanceOf(BucketDone.class);
         assertThat(undelete(0, true, false)).singleElement().matches(step -> !step.changes());
     }
@@ -356,7 +346,7 @@ class UndeletionTest {
                 .filteredOn(setting -> metadata.setting("b", setting).isPresent())
                 .containsExactly(BucketSetting.POLICY, BucketSetting.QUOTA);
         assertThat(metadata.deletedBuckets("")).isEmpty();
-        assertThat(new Clones(metadata).snapshot(BUCKET, "unfenced")).isNotNull();
+        assertThat(new Clones(metadata).snapshot(BUCKET, "unfenced", 0)).isNotNull();
     }
 
     @Test

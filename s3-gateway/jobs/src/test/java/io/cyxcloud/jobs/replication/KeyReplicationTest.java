@@ -215,7 +215,15 @@ class KeyReplicationTest {
         assertThat(commands).isNotEmpty();
         var id = new CommandId(UUID.randomUUID());
         metadata.execute(
-                new PurgeObject(id, row(TO).bucket(), "k", null, "", false, RequestOrigin.UNKNOWN));
+                new PurgeObject(
+                        id,
+                        row(TO).bucket(),
+                        "k",
+                        null,
+                        "",
+                        false,
+                        RequestOrigin.UNKNOWN,
+                        List.of()));
         commands.clear();
 
         replicate(Scope.DELIVERED);
@@ -231,7 +239,15 @@ class KeyReplicationTest {
         put(TO, "1");
         var id = new CommandId(UUID.randomUUID());
         var purge =
-                new PurgeObject(id, row(TO).bucket(), "k", null, "", false, RequestOrigin.UNKNOWN);
+                new PurgeObject(
+                        id,
+                        row(TO).bucket(),
+                        "k",
+                        null,
+                        "",
+                        false,
+                        RequestOrigin.UNKNOWN,
+                        List.of());
         afterPurgeCheck = () -> metadata.execute(purge);
         commands.clear();
 
@@ -327,6 +343,30 @@ class KeyReplicationTest {
 
         assertThat(versions(TO).getLast().id()).isEqualTo(versions(FROM).getFirst().id());
         assertThat(exceptions()).hasSize(isHidden ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PUT", "DELETE"})
+    void anUndeletedOldVersionDoesNotStayCurrentAtAnotherStore(String later) throws IOException {
+        target = new ReplicationTarget("other", TO, false);
+        addRules();
+        put(FROM, "1");
+        client.call(S3Request.of(later, FROM, "k"));
+        replicate(Scope.PENDING);
+        List<ListedKeyVersion> before = versions(TO);
+        client.call(
+                S3Request.of("DELETE", FROM, "k").with("versionId", versions(FROM).getLast().id()));
+        undelete();
+
+        replicate(Scope.PENDING);
+
+        assertThat(versions(TO).getFirst().etag()).isEqualTo(before.getFirst().etag());
+        replicate(Scope.DELIVERED);
+        assertThat(versions(TO))
+                .extracting(ListedKeyVersion::id)
+                .hasSize(4)
+                .endsWith(before.getFirst().id(), before.getLast().id());
+        assertThat(exceptions()).isEmpty();
     }
 
     @Test
