@@ -132,9 +132,11 @@ public record Caller(
     /** Returns the rejection for a missing permission. */
     public AdminException denial(String action, String resource) {
         String advice =
-                credential.policies().restrictions().isEmpty()
-                        ? "Ask an administrator for a policy that allows it."
-                        : "The limits of this access key or session apply in addition to its policies.";
+                credential.root()
+                        ? "Remove the Deny from the bucket's policy first."
+                        : credential.policies().restrictions().isEmpty()
+                                ? "A policy must allow it, and none may deny it. Ask an administrator."
+                                : "The limits of this access key or session apply in addition to its policies.";
         if (AdminActions.ON_ALL_ACCOUNTS.contains(action)) {
             advice = "It also needs " + AdminActions.ACCESS_ALL_ACCOUNTS + ". " + advice;
         }

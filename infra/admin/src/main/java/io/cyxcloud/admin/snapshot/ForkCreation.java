@@ -102,21 +102,27 @@ record ForkCreation(Metadata metadata, Credentials users, Caller caller, int buc
     private void createBucket(
             BucketRow source, BucketId id, String name, List<InitialSetting> settings) {
         String owner = source.owner();
-        // The fork gets the source's quota, which an old snapshot may exceed.
-        new QuotaEnforcer(metadata, users).reserveForFork(source, name, metadata.size(List.of(id)));
         long limit = BucketRoutes.bucketLimit(caller, owner, users.quota(owner), bucketsPerUserMax);
+        var create =
+                new BucketCommand.CreateBucket(
+                        new CommandId(UUID.randomUUID()),
+                        name,
+                        id,
+                        owner,
+                        source.location(),
+                        System.currentTimeMillis(),
+                        false,
+                        limit,
+                        settings);
+        var quotas = new QuotaEnforcer(metadata, users);
         BucketReply reply =
-                metadata.execute(
-                        new BucketCommand.CreateBucket(
-                                new CommandId(UUID.randomUUID()),
-                                name,
-                                id,
-                                owner,
-                                source.location(),
-                                System.currentTimeMillis(),
-                                false,
-                                limit,
-                                settings));
+                quotas.inTurn(
+                        source,
+                        () -> {
+                            // The fork gets the source's quota, which an old snapshot may exceed.
+                            quotas.reserveForFork(source, name, metadata.size(List.of(id)));
+                            return metadata.execute(create);
+                        });
         if (reply instanceof BucketReply.BucketRejected rejected) {
             throw AdminException.conflict(
                     "cannot create the bucket: " + rejected.reason() + ": " + rejected.detail());

@@ -5,7 +5,7 @@ import io.cyxcloud.placement.restore.core.ListingDiff;
 import java.util.List;
 
 /** Finds changes of a bucket page by page, and undoes them. Blocking and thread-safe. */
-public sealed interface Restore permits PointInTimeRestore, Undeletion {
+public interface Restore {
     /** Returns a page of the changes, for the keys that have a prefix and follow a key. */
     ListingDiff changes(String prefix, String after, int changesMax);
 

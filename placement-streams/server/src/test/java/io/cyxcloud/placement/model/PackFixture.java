@@ -17,7 +17,6 @@ import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.ObjectCommand.ProposeSettings;
-import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectContent;
 import io.cyxcloud.events.object.ObjectEvent;

@@ -14,6 +14,7 @@ import io.cyxcloud.s3.protocol.core.CopySource;
 import io.cyxcloud.s3.protocol.core.Preconditions;
 import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.SnapshotAlias;
 import io.cyxcloud.s3.tagging.core.Tagging;
 import java.util.EnumSet;
 import java.util.List;
@@ -320,14 +321,14 @@ record RequestConditionValues(
         return continuesUpload() ? null : header(name);
     }
 
-    /** Returns the copy source in the canonical form bucket/key. */
+    /** Returns the copy source in the canonical form bucket/key, also for a snapshot. */
     private @Nullable String copySource() {
         String value = header("x-amz-copy-source");
         if (value == null) {
             return null;
         }
         CopySource source = CopySource.parse(value);
-        return source.bucket() + "/" + source.key();
+        return SnapshotAlias.parse(source.bucket()).bucket() + "/" + source.key();
     }
 
     /** Returns the tags that the request's header sets on the object. */

@@ -2,6 +2,7 @@ package io.cyxcloud.s3.quota;
 
 import com.github.benmanes.caffeine.cache.AsyncCache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.cyxcloud.events.identity.IdentityLimits;
 import io.cyxcloud.events.value.BucketId;
@@ -21,6 +22,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -30,6 +33,10 @@ import java.util.function.Supplier;
  */
 public final class QuotaEnforcer {
     private static final int BUCKETS_MAX = 10_000;
+
+    /** By owner or bucket id. All enforcers of the process share them. */
+    private static final LoadingCache<String, Lock> TURNS =
+            Caffeine.newBuilder().weakValues().build(_ -> new ReentrantLock(true));
 
     private final Metadata metadata;
     private final Function<String, Quota> ownerQuotas;
@@ -91,6 +98,27 @@ public final class QuotaEnforcer {
                 return Optional.of(Objects.requireNonNull(e.getMessage()));
             }
         };
+    }
+
+    /**
+     * Runs a fork or a batch of a restore on the current usage, and after all others in this
+     * process that count against the same quota. Such work transfers no data, so any amount of it
+     * could be in flight.
+     */
+    public <T> T inTurn(BucketRow bucket, Supplier<T> work) {
+        boolean ofOwner = ownerQuotas.apply(bucket.owner()).limitsStorage();
+        if (!ofOwner && !QuotaDocument.read(metadata, bucket.name()).limitsStorage()) {
+            return work.get();
+        }
+        Lock turn = TURNS.get(ofOwner ? bucket.owner() : bucket.bucket().toString());
+        turn.lock();
+        try {
+            byBucket.synchronous().invalidate(bucket.bucket());
+            byOwner.synchronous().invalidate(bucket.owner());
+            return work.get();
+        } finally {
+            turn.unlock();
+        }
     }
 
     /** Like {@link #reserve}, for a new fork, which gets its source's owner and quota. */

@@ -10,7 +10,10 @@ import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.restore.Point;
 import io.cyxcloud.placement.restore.PointInTimeRestore;
 import io.cyxcloud.placement.restore.Restore;
+import io.cyxcloud.placement.restore.RestoreStep;
 import io.cyxcloud.placement.restore.Undeletion;
+import io.cyxcloud.placement.restore.core.KeyChange;
+import io.cyxcloud.placement.restore.core.ListingDiff;
 import io.cyxcloud.s3.quota.QuotaEnforcer;
 import java.util.List;
 import java.util.UUID;
@@ -46,10 +49,31 @@ public record RestorePlan(
     /** Prepares the restore, and throws as its constructor does. */
     public Restore open(Metadata metadata, BucketRow bucket, QuotaEnforcer quotas) {
         Supplier<PointInTimeRestore.Quotas> batches = () -> quotas.startBatch(bucket)::apply;
-        return deletions == null
-                ? new PointInTimeRestore(
-                        metadata, bucket, to, startMs, origin, UUID::randomUUID, batches)
-                : new Undeletion(
-                        metadata, bucket, deletions, startMs, origin, UUID::randomUUID, batches);
+        Restore restore =
+                deletions == null
+                        ? new PointInTimeRestore(
+                                metadata, bucket, to, startMs, origin, UUID::randomUUID, batches)
+                        : new Undeletion(
+                                metadata,
+                                bucket,
+                                deletions,
+                                startMs,
+                                origin,
+                                UUID::randomUUID,
+                                batches);
+        return new Restore() {
+            @Override
+            public ListingDiff changes(String prefix, String after, int changesMax) {
+                return restore.changes(prefix, after, changesMax);
+            }
+
+            @Override
+            public List<RestoreStep> undo(
+                    List<KeyChange> changes, PointInTimeRestore.Guard guard, boolean dryRun) {
+                return dryRun
+                        ? restore.undo(changes, guard, true)
+                        : quotas.inTurn(bucket, () -> restore.undo(changes, guard, false));
+            }
+        };
     }
 }

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Gatherers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -77,6 +78,22 @@ class RestoreQuotaTest {
                 .map(one -> restore(one.getKey(), one.getValue(), ofOwner ? QUOTA : Quota.NONE))
                 .containsExactly(
                         Outcome.MADE, Outcome.IMPOSSIBLE, Outcome.IMPOSSIBLE, Outcome.IMPOSSIBLE);
+        assertThat(metadata.size(List.of(bucket))).isEqualTo(new StoredSize(1, OBJECT_BYTES));
+    }
+
+    @Test
+    void concurrentRestoresShareTheQuota() {
+        List<String> keys = List.of("a", "b", "c", "d", "e", "f");
+        keys.forEach(this::put);
+        Point before = Point.at(nowMs.get());
+        keys.forEach(this::delete);
+
+        assertThat(
+                        keys.stream()
+                                .gather(
+                                        Gatherers.mapConcurrent(
+                                                keys.size(), key -> restore(key, before, QUOTA))))
+                .containsOnlyOnce(Outcome.MADE);
         assertThat(metadata.size(List.of(bucket))).isEqualTo(new StoredSize(1, OBJECT_BYTES));
     }
 

@@ -1,6 +1,7 @@
 package io.cyxcloud.s3.policy.core;
 
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
+import io.cyxcloud.s3.protocol.core.SnapshotAlias;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiPredicate;
@@ -43,14 +44,15 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
     }
 
     /**
-     * Validates an identity policy document. A Deny of a misspelled admin action would protect
-     * nothing, and is rejected.
+     * Validates an identity policy document. A Deny of a misspelled admin action or of a snapshot
+     * would protect nothing, and is rejected.
      *
      * @return the document without whitespace, which would count against size limits
      * @throws io.cyxcloud.s3.protocol.core.S3Exception MalformedPolicy
      */
     public static String check(String document) {
         for (Statement statement : IdentityPolicyParser.parse(document)) {
+            statement.resources().forEach(IdentityPolicies::rejectSnapshot);
             if (statement.allow() || statement.inverted().action()) {
                 continue;
             }
@@ -61,6 +63,15 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
             }
         }
         return PolicyJson.compact(document);
+    }
+
+    private static void rejectSnapshot(Template resource) {
+        SnapshotAlias name = SnapshotAlias.parse(resource.widest().pattern().split("/", 2)[0]);
+        if (name.snapshot() != null) {
+            throw PolicyJson.malformed(
+                    "Resource cannot name a snapshot. Name its bucket, with the actions cyx:GetObjectAsOf and cyx:ListBucketAsOf: "
+                            + name);
+        }
     }
 
     public Verdict evaluate(PolicyRequest request) {
@@ -116,9 +127,11 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
         Predicate<Template> isForTheFork =
                 one -> one.test(values, glob -> Match.of(glob.matches(inSource))) == Match.NO;
         return statement.withholds(action, inSource, values)
-                && !(statement.isOnWholeBucket(source, request.action())
-                        && policy.stream()
-                                .anyMatch(
+                && (statement
+                                .withoutWholeBucket(source, request.action())
+                                .withholds(action, inSource, values)
+                        || policy.stream()
+                                .noneMatch(
                                         one -> one.allowsBy(isForTheFork, action, inFork, values)));
     }
 

@@ -102,11 +102,9 @@ public record Statement(
     /** Returns whether this is an Allow that covers a request with only some of its resources. */
     boolean allowsBy(
             Predicate<Template> selected, String action, String resource, ConditionValues values) {
-        List<Template> some = resources.stream().filter(selected).toList();
         return allow
                 && !inverted.resource
-                && new Statement(allow, principals, actions, some, conditions, inverted)
-                        .covers(action, resource, values);
+                && withResources(selected).covers(action, resource, values);
     }
 
     /** Returns whether a Deny's Resource covers a request, or an Allow's NotResource omits it. */
@@ -114,15 +112,20 @@ public record Statement(
         return allow == inverted.resource && allow != covers(action, resource, values);
     }
 
-    /** Returns whether a statement that matches an action in a bucket does so for every request. */
-    boolean isOnWholeBucket(String bucket, Action action) {
+    /** Drops the resources that cover an action in all of a bucket, unless there are conditions. */
+    Statement withoutWholeBucket(String bucket, Action action) {
         String keys = PolicyRequest.arn(bucket + "/");
-        return conditions.isEmpty()
-                && (!action.onObject()
-                        || resources.stream()
-                                .anyMatch(one ->
-                                        one.isFixed()
-                                                && one.widest().matchesAllWith(keys) == Match.YES));
+        Predicate<Template> isWhole =
+                one ->
+                        !action.onObject()
+                                || (one.isFixed()
+                                        && one.widest().matchesAllWith(keys) == Match.YES);
+        return conditions.isEmpty() ? withResources(isWhole.negate()) : this;
+    }
+
+    private Statement withResources(Predicate<Template> selected) {
+        List<Template> some = resources.stream().filter(selected).toList();
+        return new Statement(allow, principals, actions, some, conditions, inverted);
     }
 
     /** Returns whether the statement grants public access. */

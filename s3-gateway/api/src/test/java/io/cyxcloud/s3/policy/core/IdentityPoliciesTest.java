@@ -9,6 +9,7 @@ import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityEvent.EntityChanged;
 import io.cyxcloud.events.identity.IdentityEvent.EntityDeleted;
 import io.cyxcloud.events.identity.InlinePolicy;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import io.cyxcloud.s3.protocol.core.S3Error;
@@ -142,6 +143,8 @@ class IdentityPoliciesTest {
         "fork/*, Deny, Resource, prod/secret/*, DENIED",
         "fork/*, Deny, Resource, prod/secret/${aws:username}, DENIED",
         "fork/*, Deny, Resource, prod/*, ALLOWED",
+        "fork/*, Deny, Resource, prod/* prod/secret/*, DENIED",
+        "fork/*, Deny, Resource, prod/* prod/other/*, ALLOWED",
         "f*, Deny, Resource, prod*, ALLOWED",
         "fork/*, Deny, Resource, *, DENIED",
         "other/*, Allow, NotResource, prod/secret/*, NO_MATCH",
@@ -152,7 +155,14 @@ class IdentityPoliciesTest {
             String allowed, String effect, String element, String pattern, Verdict expected) {
         setBobPolicies(
                 document("Allow", "s3:*", PolicyRequest.arn(allowed)),
-                document(effect, "s3:*", PolicyRequest.arn(pattern)).replace("Resource", element));
+                document(effect, "s3:*", "R")
+                        .replace("Resource", element)
+                        .replace(
+                                "\"R\"",
+                                Json.text(
+                                        Stream.of(pattern.split(" "))
+                                                .map(PolicyRequest::arn)
+                                                .toList())));
         IdentityPolicies policies = store.ofUser("bob");
         PolicyRequest request = request(Action.GET_OBJECT, "fork/secret/bob");
         List<String> sources = List.of("prod", "staging");
@@ -271,5 +281,14 @@ class IdentityPoliciesTest {
         for (String action : List.of("admin:PurgeObject", "ADMIN:purge*", "*", "ec2:Any")) {
             assertThat(IdentityPolicies.check(document("Deny", action, "*"))).contains(action);
         }
+    }
+
+    @Test
+    void aPolicyCannotNameASnapshot() {
+        String ofSnapshot = document("Deny", "s3:*", PolicyRequest.arn("b--at--s/*"));
+        assertThatThrownBy(() -> IdentityPolicies.check(ofSnapshot))
+                .hasMessageContaining("cannot name a snapshot");
+        String ofKey = document("Deny", "s3:*", PolicyRequest.arn("b/k--at--s"));
+        assertThat(IdentityPolicies.check(ofKey)).isEqualTo(ofKey);
     }
 }
