@@ -10,4 +10,8 @@ import io.cyxcloud.events.value.VersionName;
  * @param undeleted whether it is instead a deleted version of the same bucket, which is brought
  *     back
  */
-public record ReplicaOrigin(long sequence, VersionName name, boolean undeleted) {}
+public record ReplicaOrigin(long sequence, VersionName name, boolean undeleted) {
+    /** Why an undeleted version may not take its position. */
+    public static final String HIDES_LATER_WRITE =
+            "it would hide an object that was written later; upload that object again, then repeat the undelete";
+}

@@ -33,7 +33,8 @@ public sealed interface WriteCondition {
      * It must directly follow a given version, so it is neither applied twice nor on top of a
      * concurrent write.
      *
-     * @param after the key's newest version or delete marker; null if it must have none
+     * @param after the key's newest version or delete marker; null if it must have none. For an
+     *     undeleted version, the only current object that it may go above
      * @param afterEtag that version's ETag, because a null version is replaced under its name;
      *     empty for a delete marker
      * @param etag the ETag of the new version, without quotes; null for the computed one

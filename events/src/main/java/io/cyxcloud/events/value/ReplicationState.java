@@ -74,4 +74,9 @@ public record ReplicationState(
                 ? "the key has another current version or delete marker at the target"
                 : exception;
     }
+
+    /** Returns whether the version was deleted by its id, and has been brought back. */
+    public boolean wasUndeleted() {
+        return replicaOf != null && status != ReplicationStatus.REPLICA;
+    }
 }

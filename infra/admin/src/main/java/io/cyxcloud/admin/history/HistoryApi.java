@@ -94,12 +94,13 @@ public final class HistoryApi {
     }
 
     /**
-     * The cursor and the result of a restore. A crash loses the count of the last few seconds'
-     * changes.
+     * The cursor and the result of a restore.
      *
      * @param after the last finished key
      * @param count the number of compared keys
      * @param firstChanged up to 500 keys for a preview, and otherwise 20, as for the skipped ones
+     * @param resumed whether the job was interrupted. {@code changed} is then a lower bound,
+     *     because it lacks the changes that followed the last saved cursor
      */
     public record RestoreResult(
             String after,
@@ -107,13 +108,22 @@ public final class HistoryApi {
             long changed,
             long skipped,
             List<RestoreStep> firstChanged,
-            List<RestoreStep> firstSkipped)
+            List<RestoreStep> firstSkipped,
+            boolean resumed)
             implements JobWork.Cursor {
-        static final RestoreResult START = new RestoreResult("", 0, 0, 0, List.of(), List.of());
+        static final RestoreResult START =
+                new RestoreResult("", 0, 0, 0, List.of(), List.of(), false);
+
+        /** Returns this cursor as the start of a run. A restore's first run has the epoch 1. */
+        RestoreResult inEpoch(long epoch) {
+            return new RestoreResult(
+                    after, count, changed, skipped, firstChanged, firstSkipped, epoch > 1);
+        }
 
         @Override
         public String summary() {
-            return "%,d keys compared, %,d changed, %,d skipped".formatted(count, changed, skipped);
+            return "%,d keys compared, %s%,d changed, %,d skipped"
+                    .formatted(count, resumed ? "at least " : "", changed, skipped);
         }
     }
 

@@ -85,7 +85,8 @@ public final class RestoreJob {
                         plan,
                         accessOf(cluster, run),
                         JobStore.cursor(run.job(), RestoreResult.class)
-                                .orElse(RestoreResult.START));
+                                .orElse(RestoreResult.START)
+                                .inEpoch(run.job().lease().epoch()));
         return new JobWork() {
             @Override
             public Optional<Duration> step() throws IOException, InterruptedException {
@@ -172,7 +173,8 @@ public final class RestoreJob {
                                 .toList(),
                         Stream.concat(before.firstSkipped().stream(), skipped.stream())
                                 .limit(listedMax)
-                                .toList());
+                                .toList(),
+                        before.resumed());
         return page;
     }
 

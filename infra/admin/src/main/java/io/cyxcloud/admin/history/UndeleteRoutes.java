@@ -126,7 +126,7 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
         if (live == null || (id != null && !id.equals(live.bucket().toString()))) {
             DeletedBucket deleted = findDeleted(request);
             if (live != null) {
-                throw nameTaken(request.bucket());
+                throw nameTaken(deleted);
             }
             if (prefix != null) {
                 throw AdminException.conflict(
@@ -158,16 +158,25 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
         }
         if (earlier.stream().anyMatch(one -> !one.row().owner().equals(live.owner()))
                 || cluster.metadata().deletionTimesMs(live.bucket()).isEmpty()) {
-            throw nameTaken(live.name());
+            throw nameTaken(earlier.getFirst());
         }
-        return List.of("another bucket that had this name stays deleted");
+        return List.of(staysDeleted(earlier.getFirst()));
     }
 
-    private static AdminException nameTaken(String name) {
+    private static AdminException nameTaken(DeletedBucket deleted) {
         return AdminException.conflict(
-                ("another bucket now has the name %s, and must be deleted first. To keep its objects,"
-                                + " fork it before that. Then undelete the earlier one by its id")
-                        .formatted(name));
+                "another bucket now has the name, so " + staysDeleted(deleted));
+    }
+
+    private static String staysDeleted(DeletedBucket other) {
+        BucketRow row = other.row();
+        return ("the bucket %s, which had this name until %s, stays deleted. To get it, delete the"
+                        + " present one (a fork keeps its objects), then run: cyxcloud undelete --bucket-id %s s3://%s")
+                .formatted(
+                        describe(row),
+                        Instant.ofEpochMilli(other.deletedMs()),
+                        row.bucket(),
+                        row.name());
     }
 
     /** Returns the deleted buckets of a name that the caller may undelete, the latest first. */
@@ -226,6 +235,15 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
         DeletionRange range = range(request, null, access);
         RestorePlan plan = plan(request, null, access, range);
         List<String> warnings = new ArrayList<>();
+        if (request.bucketId() == null) {
+            List<DeletedBucket> all = undeletable(row.name());
+            if (all.size() > 1) {
+                warnings.add(staysDeleted(all.get(1)));
+            }
+            if (all.size() > 2) {
+                warnings.add("more buckets had this name: 'cyxcloud undelete' lists them");
+            }
+        }
         for (JobKind kind : deleted.endedJobs()) {
             warnings.add(
                     "the job %s ended with the bucket: set it up again"

@@ -108,13 +108,17 @@ final class RestoreReport {
             for (Outcome outcome : Outcome.values()) {
                 line.put(name(outcome), count(outcome));
             }
+            if (result.resumed()) {
+                line.put("resumed", true);
+            }
             out.println(line);
         } else {
             Outcome changed = count(Outcome.PLANNED) > 0 ? Outcome.PLANNED : Outcome.MADE;
             out.printf(
                     Locale.ROOT,
-                    "%,d keys scanned: %,d changes %s, %,d overtaken by writes, %,d impossible%n",
+                    "%,d keys scanned: %s%,d changes %s, %,d overtaken by writes, %,d impossible%n",
                     result.count(),
+                    result.resumed() ? "the job was resumed, so at least " : "",
                     count(changed),
                     name(changed),
                     count(Outcome.OVERTAKEN),

@@ -139,7 +139,7 @@ public final class UndeleteCommand implements Callable<Integer> {
                         RestoreResult.class);
         report.printSummary(result);
         boolean isBucket = request.key() == null && request.prefix() == null;
-        boolean foundNothing = result.changed() + result.skipped() == 0;
+        boolean foundNothing = result.changed() + result.skipped() == 0 && !result.resumed();
         Instant start = Instant.ofEpochMilli(started.sinceMs());
         if (!isBucket && foundNothing) {
             throw new OperatorException(
@@ -148,7 +148,9 @@ public final class UndeleteCommand implements Callable<Integer> {
                                     start, request.key() == null ? "" : " End a prefix with '/'."));
         }
         Terminal.note(spec, "this covers the deletions since " + start);
-        boolean leavesKeys = isBucket && reportRemaining(client, request.bucket(), started);
+        boolean leavesKeys =
+                isBucket
+                        && reportRemaining(client, request.bucket(), started, result.skipped() > 0);
         boolean isPartial = started.isPartial() || (isBucket && reportOvertaken(client, started));
         return result.skipped() > 0 || isPartial || (foundNothing && leavesKeys) ? 1 : 0;
     }
@@ -168,17 +170,25 @@ public final class UndeleteCommand implements Callable<Integer> {
     }
 
     /** Prints the commands for what stays deleted in a bucket, and returns whether keys do. */
-    private boolean reportRemaining(AdminClient client, String bucket, UndeleteApi.Started started)
+    private boolean reportRemaining(
+            AdminClient client, String bucket, UndeleteApi.Started started, boolean hasSkipped)
             throws IOException, InterruptedException {
         Long earlierMs = started.earlierVersionsMs();
         if (earlierMs != null) {
             Terminal.note(
                     spec,
-                    "for versions that were deleted earlier, run: cyxcloud undelete --since %s s3://%s"
-                            .formatted(Instant.ofEpochMilli(earlierMs), bucket));
+                    "for versions that were deleted earlier, run: "
+                            + commandSince(earlierMs, bucket));
         }
         if (dryRun) {
             return false; // All keys are still deleted, and the bucket may be too.
+        }
+        if (hasSkipped) {
+            // --recursive would write new versions, and also undo the deletions that were meant.
+            Terminal.note(
+                    spec,
+                    "for what was skipped, remove the cause, then run: "
+                            + commandSince(started.sinceMs(), bucket));
         }
         long count = 0;
         String after = null;
@@ -196,12 +206,23 @@ public final class UndeleteCommand implements Callable<Integer> {
                     spec,
                     String.format(
                             Locale.ROOT,
-                            "keys that are still deleted: %,d%s. To undelete them, run: cyxcloud undelete --recursive s3://%s",
+                            "keys that are still deleted: %,d%s%s",
                             count,
                             after == null ? "" : " or more",
-                            bucket));
+                            hasSkipped
+                                    ? ""
+                                    : ". To undelete them, run: cyxcloud undelete --recursive s3://"
+                                            + bucket));
         }
         return count > 0;
+    }
+
+    private String commandSince(long sinceMs, String bucket) {
+        return "cyxcloud undelete %s--since %s s3://%s"
+                .formatted(
+                        bucketId == null ? "" : "--bucket-id " + bucketId + " ",
+                        Instant.ofEpochMilli(sinceMs),
+                        bucket);
     }
 
     private int listBuckets(AdminClient client) throws IOException, InterruptedException {

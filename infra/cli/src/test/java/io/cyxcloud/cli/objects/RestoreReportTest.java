@@ -25,8 +25,19 @@ class RestoreReportTest {
                 .containsExactly(
                         "delete a\\u000arestore b\\\\\\u001b[2J é",
                         "NOT delete a\\u000arestore b\\\\\\u001b[2J é: why");
-        report.printSummary(new HistoryApi.RestoreResult("", 9, 3, 2, List.of(), List.of()));
+        report.printSummary(new HistoryApi.RestoreResult("", 9, 3, 2, List.of(), List.of(), false));
         assertThat(text.toString()).contains("1 overtaken", "3 keys are missing", "2 skipped");
+    }
+
+    @Test
+    void countOfAResumedJobIsALowerBound() {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text, true);
+        var result = new HistoryApi.RestoreResult("", 9, 3, 0, List.of(), List.of(), true);
+        new RestoreReport(out, out, false, () -> 0).printSummary(result);
+        new RestoreReport(out, out, true, () -> 0).printSummary(result);
+        assertThat(text.toString())
+                .contains("at least 3 changed", "resumed, so at least", "\"resumed\":true");
     }
 
     @Test

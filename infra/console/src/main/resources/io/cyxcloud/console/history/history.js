@@ -237,6 +237,6 @@ export async function restore(request, pointName, progress, signal, start = body
       wide: true,
       content: steps('skipped', result.skipped, result.firstSkipped),
     });
-  toast(`Restored ${plural(result.changed, 'key')}.`);
+  toast(`Restored ${result.resumed ? 'at least ' : ''}${plural(result.changed, 'key')}.`);
   refresh();
 }

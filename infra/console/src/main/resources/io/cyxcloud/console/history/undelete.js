@@ -19,7 +19,7 @@ export async function undelete(request) {
       wide: true,
       content: [warnings.map(warning => el('p', {}, warning)), steps('skipped', result.skipped, result.firstSkipped)],
     });
-  const objects = plural(result.changed, 'object');
+  const objects = (result.resumed ? 'at least ' : '') + plural(result.changed, 'object');
   toast(started.undeletesBucket ? `Undeleted ${request.bucket} with ${objects}.` : `Undeleted ${objects}.`);
   refresh();
 }

@@ -74,6 +74,8 @@ class UndeleteIT {
                         .toList()
                         .getLast()
                         .split(" +", -1)[1];
+        assertThat(run(0, "undelete", "--dry-run", location))
+                .contains("cyxcloud undelete --bucket-id " + firstId + " " + location);
 
         assertThat(run(0, "undelete", "--bucket-id", firstId, location))
                 .contains(
@@ -91,6 +93,23 @@ class UndeleteIT {
                 .isEqualTo(large);
         run(0, "undelete", "--recursive", location);
         assertThat(objects.keys()).containsExactly("hidden", "kept");
+    }
+
+    @Test
+    void printsTheCommandThatRetriesWhatWasSkipped() {
+        objects.put("key", 100);
+        objects.delete("key");
+        String deny =
+                "{\"Statement\":{\"Effect\":\"Deny\",\"Principal\":\"*\",\"Action\":\"s3:PutObject\",\"Resource\":\"arn:aws:s3:::%s/*\"}}";
+        s3.putBucketPolicy(b -> b.bucket(bucket).policy(deny.formatted(bucket))).join();
+        String output = run(1, "undelete", location);
+        assertThat(output).doesNotContain("--recursive");
+        s3.deleteBucketPolicy(b -> b.bucket(bucket)).join();
+
+        String advice = output.split("then run: cyxcloud ", -1)[1].lines().toList().getFirst();
+        run(0, advice.split(" ", -1));
+
+        assertThat(objects.keys()).containsExactly("key");
     }
 
     @Test

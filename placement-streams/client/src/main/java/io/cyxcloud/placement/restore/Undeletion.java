@@ -12,8 +12,10 @@ import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.object.WriteMethod;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.OutOfHistoryException;
@@ -48,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It can also bring back the versions that were deleted by their ids. Like replicas, they get
  * their former ids, times and positions. The newest goes first, so that an old one is never
- * current.
+ * current. They may go above an older version, but never above an object that was written later.
  *
  * <p>Blocking and thread-safe. A dry run also works for a deleted bucket, but only names its keys.
  */
@@ -65,6 +67,9 @@ public final class Undeletion implements Restore {
             return new Scope(sinceMs, Long.MAX_VALUE, versions);
         }
     }
+
+    private static final String REPLACED =
+            "another version has its id; read the key as of a time when this one was current";
 
     private final Metadata metadata;
     private final BucketId bucket;
@@ -167,10 +172,15 @@ public final class Undeletion implements Restore {
         return List.of(impossible(change, "its data has left the history window"));
     }
 
-    /** Stops at a version that stays deleted, because the next one could become current. */
+    /** Stops at a version that stays deleted, if the next one could become current instead. */
     private List<RestoreStep> undoVersions(
             KeyChange change, DeletedVersion newest, Guard guard, Quotas quotas, boolean dryRun) {
         List<RestoreStep> steps = new ArrayList<>();
+        ObjectRow current = metadata.object(bucket, change.key()).orElse(null);
+        VersionName survivor =
+                current != null && isSurvivor(change.key(), current, newest)
+                        ? new VersionName.ExactVersion(current.sequence(), current.id())
+                        : null;
         DeletedVersion next = newest;
         while (next != null) {
             VersionRow version = next.version();
@@ -179,11 +189,11 @@ public final class Undeletion implements Restore {
                         impossible(change, "a purge of the key has removed its deleted versions"));
                 break;
             }
-            RestoreStep step = undoVersion(change, next, version, guard, quotas, dryRun);
+            RestoreStep step = undoVersion(change, next, version, survivor, guard, quotas, dryRun);
             String lost = lostAttributes(next.row());
             next = below(change.key(), version.sequence());
             if (step != null) {
-                boolean stops = !step.changes() && next != null;
+                boolean stops = !step.changes() && next != null && !step.detail().equals(REPLACED);
                 String subject =
                         "version " + version.name().text() + (stops ? " and older ones" : "");
                 String note = step.changes() ? lost : step.detail();
@@ -192,6 +202,33 @@ public final class Undeletion implements Restore {
             }
         }
         return steps;
+    }
+
+    /**
+     * Returns whether an object is current only because newer versions were deleted. Its position
+     * does not tell: a later write gets a lower one if it is imported, or its clock is behind.
+     */
+    private boolean isSurvivor(String key, ObjectRow current, DeletedVersion newest) {
+        if (ReplicationState.orNone(current.replication()).wasUndeleted()) {
+            return true;
+        }
+        long uncoveredMs = 0;
+        DeletedVersion next = newest;
+        while (next != null) {
+            VersionRow version = next.version();
+            if (version == null || version.sequence() <= current.sequence()) {
+                break;
+            }
+            uncoveredMs = Math.max(uncoveredMs, next.deletedMs());
+            next = below(key, version.sequence());
+        }
+        try {
+            ObjectRow then =
+                    uncoveredMs == 0 ? null : metadata.findAsOf(bucket, key, uncoveredMs).row();
+            return then != null && then.id().equals(current.id());
+        } catch (OutOfHistoryException _) {
+            return false;
+        }
     }
 
     /** Names what an object had and a restore resets; empty if there is nothing. */
@@ -214,6 +251,7 @@ public final class Undeletion implements Restore {
             KeyChange change,
             DeletedVersion deleted,
             VersionRow version,
+            @Nullable VersionName survivor,
             Guard guard,
             Quotas quotas,
             boolean dryRun) {
@@ -221,9 +259,7 @@ public final class Undeletion implements Restore {
         FoundVersion named = metadata.find(bucket, key, version.name());
         VersionRow existing = named.row() != null ? named.row() : named.marker();
         if (existing != null) {
-            return existing.sequence() == version.sequence()
-                    ? null
-                    : impossible(change, "another version has its id");
+            return existing.sequence() == version.sequence() ? null : impossible(change, REPLACED);
         }
         ObjectRow past = deleted.row();
         ObjectRow current = metadata.object(bucket, key).orElse(null);
@@ -242,8 +278,10 @@ public final class Undeletion implements Restore {
         if (!guard.allows(key, found, annotations, current)) {
             return impossible(change, "your policies do not allow it");
         }
-        if (current != null && current.sequence() < version.sequence()) {
-            return impossible(change, "it would hide the current object");
+        if (current != null
+                && current.sequence() < version.sequence()
+                && (survivor == null || !current.hasName(survivor))) {
+            return impossible(change, ReplicaOrigin.HIDES_LATER_WRITE);
         }
         Optional<String> excess =
                 past == null
@@ -254,15 +292,21 @@ public final class Undeletion implements Restore {
         }
         return dryRun
                 ? RestoreStep.of(change, Outcome.PLANNED, "")
-                : PointInTimeRestore.stepOf(change, apply(key, deleted, version, annotations));
+                : PointInTimeRestore.stepOf(
+                        change, apply(key, deleted, version, survivor, annotations));
     }
 
     /** Sends the command. A packed version is looked up again if its copy lease has ended. */
     private ObjectReply apply(
-            String key, DeletedVersion first, VersionRow version, List<Annotation> annotations) {
+            String key,
+            DeletedVersion first,
+            VersionRow version,
+            @Nullable VersionName survivor,
+            List<Annotation> annotations) {
         DeletedVersion deleted = first;
         for (int attempt = 1; ; attempt++) {
-            ObjectReply reply = metadata.execute(command(key, deleted, version, annotations));
+            ObjectReply reply =
+                    metadata.execute(command(key, deleted, version, survivor, annotations));
             if (attempt == PointInTimeRestore.ATTEMPTS_MAX
                     || !(reply instanceof ObjectRejected rejected
                             && rejected.reason() == Rejection.LEASE_EXPIRED)) {
@@ -278,11 +322,15 @@ public final class Undeletion implements Restore {
     }
 
     private ObjectCommand.ForKey command(
-            String key, DeletedVersion deleted, VersionRow version, List<Annotation> annotations) {
+            String key,
+            DeletedVersion deleted,
+            VersionRow version,
+            @Nullable VersionName survivor,
+            List<Annotation> annotations) {
         var id = new CommandId(ids.get());
         var position =
                 new WriteCondition.Imported(
-                        null,
+                        survivor,
                         "",
                         null,
                         new ReplicaOrigin(version.sequence(), version.name(), true));

@@ -119,11 +119,16 @@ final class DeletionScan {
         return found[0];
     }
 
-    /** Returns whether deleting a version made an older one current, which soon went too. */
+    /**
+     * Returns whether deleting a version made an older one current only in passing: that soon went
+     * too, or the newer one has been undeleted.
+     */
     private boolean uncovered(BucketId bucket, String key, Past newer, Past older) {
         return newer.row().sequence() > older.row().sequence()
-                && older.untilMs() - newer.untilMs() <= DeletionRange.PAUSE_MS_MAX
-                && versions.noncurrent(bucket, key, older.row().sequence()) == null;
+                && (versions.noncurrent(bucket, key, newer.row().sequence()) != null
+                        || (older.untilMs() - newer.untilMs() <= DeletionRange.PAUSE_MS_MAX
+                                && versions.noncurrent(bucket, key, older.row().sequence())
+                                        == null));
     }
 
     /** Call it within an atomic read. */

@@ -2,12 +2,14 @@ package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
+import io.cyxcloud.events.object.ReplicaOrigin;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.object.core.ObjectState;
+import io.cyxcloud.placement.object.core.ReplicationDecider;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.ByteBuffer;
@@ -44,9 +46,11 @@ record DeletionTables(Rows rows, HistoryTables history) {
         BucketId bucket = command.bucket();
         VersionName name = command.version();
         VersionRow deleted = name == null ? before.row() : before.find(name);
-        // An undeleted delete marker goes below the current object, and deletes nothing.
         boolean remains = name == null ? after.row() != null : after.find(name) != null;
-        if (deleted == null || remains || bucket.isRetained()) {
+        // An undeleted delete marker must not begin a new run of deletions.
+        ReplicaOrigin origin = ReplicationDecider.originOf(command);
+        boolean isUndeleted = origin != null && origin.undeleted();
+        if (deleted == null || remains || isUndeleted || bucket.isRetained()) {
             return;
         }
         Bytes slot = ObjectKeys.deletionSlot(bucket, at.timeMs() / SLOT_MS);

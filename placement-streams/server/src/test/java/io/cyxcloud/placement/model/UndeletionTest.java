@@ -241,16 +241,72 @@ class UndeletionTest {
     }
 
     @Test
-    void deletedVersionNeverHidesTheCurrentObject() {
+    void undoesAnInterruptedRemovalAndThenAnEarlierOne() {
+        for (var mode : List.of(BucketVersioning.ENABLED, BucketVersioning.SUSPENDED)) {
+            write(20);
+            setVersioning(mode);
+            write(30);
+            List<String> first = described();
+            StoredSize size = metadata.size(List.of(BUCKET));
+            long firstMs = deleteSomeVersions();
+            List<String> second = described();
+            long secondMs = deleteSomeVersions();
+            List<Long> timesMs = metadata.deletionTimesMs(BUCKET);
+            at.advance(2);
+
+            assertThat(undelete(secondMs, true, true)).allMatch(RestoreStep::changes);
+            assertThat(undelete(secondMs, true, false)).allMatch(RestoreStep::changes);
+            assertThat(described()).as("-Dseed=%d", seed).isEqualTo(second);
+            assertThat(undelete(firstMs, true, false)).allMatch(RestoreStep::changes);
+            assertThat(described()).as("-Dseed=%d", seed).isEqualTo(first);
+            assertThat(undelete(firstMs, true, false)).isEmpty();
+            assertThat(metadata.size(List.of(BUCKET))).isEqualTo(size);
+            assertThat(metadata.deletionTimesMs(BUCKET)).isEqualTo(timesMs);
+        }
+    }
+
+    @Test
+    void keyBelowAnUndeletedMarkerGetsItsNewestVersion() {
         setVersioning(BucketVersioning.ENABLED);
-        String kept = put("key");
         put("key");
+        String newest = put("key");
         delete("key", null);
         versions().subList(0, 2).forEach(one -> delete(one.key(), one.name()));
+        assertThat(undelete(0, true, false)).hasSize(2);
+        assertThat(contents()).isEmpty();
+        assertThat(undelete(0, false, false)).hasSize(1);
+        assertThat(contents()).isEqualTo(Map.of("key", newest));
+    }
+
+    @Test
+    void deletedVersionNeverHidesALaterWriteWhoseClockIsBehind() {
+        setVersioning(BucketVersioning.ENABLED);
+        List.of("key", "key", "key", "key", "key").forEach(this::put);
+        versions().subList(0, 4).forEach(one -> delete(one.key(), one.name()));
+        // The fixture's times are so early that versions are numbered consecutively.
+        var scope = Undeletion.Scope.since(0, true);
+        List<RestoreStep> raced = at.undelete(BUCKET, "key", scope, () -> put("key"));
+        for (var steps : List.of(raced, undelete(0, true, true), undelete(0, true, false))) {
+            assertThat(steps)
+                    .singleElement()
+                    .matches(step -> step.detail().contains("written later"));
+        }
+        assertThat(versions()).hasSize(2);
+    }
+
+    @Test
+    void laterNullVersionStaysAndHoldsBackNoOtherVersion() {
+        at.nowMs *= 2; // From 2026 on, the positions of versions follow their times.
+        setVersioning(BucketVersioning.ENABLED);
+        put("key");
+        setVersioning(BucketVersioning.SUSPENDED);
+        put("key");
+        versions().forEach(one -> delete(one.key(), one.name()));
+        String later = put("key");
         assertThat(undelete(0, true, false))
-                .singleElement()
-                .matches(step -> step.detail().endsWith("it would hide the current object"));
-        assertThat(contents()).isEqualTo(Map.of("key", kept));
+                .extracting(RestoreStep::changes)
+                .containsExactly(false, true);
+        assertThat(contents()).isEqualTo(Map.of("key", later));
     }
 
     @ParameterizedTest
@@ -483,6 +539,15 @@ class UndeletionTest {
     private List<RestoreStep> undelete(BucketRow bucket, Undeletion.Scope scope, boolean dryRun) {
         Undeletion undeletion = TestRestore.undelete(metadata, bucket, scope, UUID::randomUUID);
         return TestRestore.run(undeletion, "", TestRestore.ALL, dryRun);
+    }
+
+    /** Returns the time at which the deletions began. */
+    private long deleteSomeVersions() {
+        long sinceMs = at.nowMs + 1;
+        versions().stream()
+                .filter(_ -> random.nextBoolean())
+                .forEach(one -> delete(one.key(), one.name()));
+        return sinceMs;
     }
 
     private void write(int count) {

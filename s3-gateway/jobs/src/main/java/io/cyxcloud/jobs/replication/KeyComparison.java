@@ -94,7 +94,7 @@ final class KeyComparison {
      * receipt was deleted with it, and it may have been a replica of the target's.
      */
     private @Nullable String survivorOf(ListedVersion version) throws IOException {
-        if (!link.target().keepsIds() || !KeyProgress.wasUndeleted(version)) {
+        if (!link.target().keepsIds() || !stateOf(version).wasUndeleted()) {
             return null;
         }
         if (atTarget == null) {

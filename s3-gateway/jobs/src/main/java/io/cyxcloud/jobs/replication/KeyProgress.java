@@ -56,12 +56,6 @@ final class KeyProgress {
         return ReplicationState.orNone(version.replication());
     }
 
-    /** Returns whether a version was deleted by its id, and has been brought back. */
-    static boolean wasUndeleted(ListedVersion version) {
-        return stateOf(version).replicaOf() != null
-                && stateOf(version).status() != ReplicationStatus.REPLICA;
-    }
-
     ListedVersion updated(ListedVersion listed) {
         return listed.withReplication(recorded.getOrDefault(listed.sequence(), stateOf(listed)));
     }

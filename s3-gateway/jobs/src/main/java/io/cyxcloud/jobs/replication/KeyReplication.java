@@ -255,7 +255,7 @@ final class KeyReplication {
             progress.received(version, ReplicationStatus.COMPLETED, id);
             // It keeps its position, so it can arrive below a version that the target has.
             if (scope.includes(Scope.DELIVERED)
-                    || KeyProgress.wasUndeleted(version)
+                    || stateOf(version).wasUndeleted()
                     || !isSettled(stateOf(progress.updated(version)))) {
                 comparison.check(version, id, Set.of());
             }

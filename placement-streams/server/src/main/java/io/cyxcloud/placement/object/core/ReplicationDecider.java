@@ -19,6 +19,7 @@ import io.cyxcloud.events.value.CurrentAtTarget;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.ReplicationStatus;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
 import io.cyxcloud.placement.api.query.ObjectReply;
@@ -147,8 +148,12 @@ public final class ReplicationDecider {
                                 + " has the id or the position of the replica; delete it first");
             }
         }
-        if (origin.undeleted() && state.row() != null && state.row().sequence() < sequence) {
-            return rejected(Rejection.INVALID_ARGUMENT, "it would hide the current object");
+        VersionName survivor = Objects.requireNonNull(importOf(command)).after();
+        if (origin.undeleted()
+                && state.row() != null
+                && state.row().sequence() < sequence
+                && (survivor == null || !state.row().hasName(survivor))) {
+            return rejected(Rejection.INVALID_ARGUMENT, ReplicaOrigin.HIDES_LATER_WRITE);
         }
         List<ObjectEvent> events = new ArrayList<>(decision.events());
         events.set(0, movedTo(created, sequence, origin.name() instanceof NullVersion));
