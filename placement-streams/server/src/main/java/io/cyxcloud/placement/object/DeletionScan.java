@@ -116,7 +116,11 @@ final class DeletionScan {
                     }
                     return counts;
                 });
-        return found[0];
+        // The last object of such a key was deleted before the range.
+        return found[0] == null
+                        || versions.hasUndeletedAbove(bucket, key, found[0].row().sequence())
+                ? null
+                : found[0];
     }
 
     /**

@@ -16,6 +16,7 @@ import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.ReplicaOrigin;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
@@ -408,6 +409,25 @@ public final class VersionTables {
     List<VersionRow> newest(BucketId bucket, String key, int count) {
         Bytes prefix = ObjectKeys.versionsOfKey(bucket, key);
         return rows.list(prefix, StoreKeys.after(prefix), count, (_, row) -> VERSION.decode(row));
+    }
+
+    /** Returns whether the newest noncurrent object is above a position, and was undeleted. */
+    boolean hasUndeletedAbove(BucketId bucket, String key, long sequence) {
+        boolean[] found = {false};
+        Bytes prefix = ObjectKeys.versionsOfKey(bucket, key);
+        rows.scan(
+                prefix,
+                StoreKeys.after(prefix),
+                (_, bytes) -> {
+                    VersionRow version = VERSION.decode(bytes);
+                    boolean isAbove = version.sequence() > sequence;
+                    found[0] =
+                            isAbove
+                                    && version instanceof ObjectRow row
+                                    && ReplicationState.orNone(row.replication()).wasUndeleted();
+                    return isAbove && version instanceof MarkerRow;
+                });
+        return found[0];
     }
 
     private static Optional<Long> nullSequence(SortedMap<Long, VersionRow> noncurrent) {

@@ -279,6 +279,21 @@ class UndeletionTest {
     }
 
     @Test
+    void versionThatWasCurrentOnlyDuringAnUndoneDeletionIsNotTheKeysLastObject() {
+        setVersioning(BucketVersioning.ENABLED);
+        put("key");
+        String newest = put("key");
+        delete("key", null);
+        long sinceMs = at.nowMs + 1;
+        versions().subList(0, 2).reversed().forEach(one -> delete(one.key(), one.name()));
+        assertThat(undelete(sinceMs, true, false)).hasSize(2);
+
+        assertThat(undelete(sinceMs, false, false)).isEmpty();
+        assertThat(undelete(0, false, false)).hasSize(1);
+        assertThat(contents()).isEqualTo(Map.of("key", newest));
+    }
+
+    @Test
     void deletedVersionNeverHidesALaterWriteWhoseClockIsBehind() {
         setVersioning(BucketVersioning.ENABLED);
         List.of("key", "key", "key", "key", "key").forEach(this::put);

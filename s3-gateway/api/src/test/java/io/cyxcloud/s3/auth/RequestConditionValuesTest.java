@@ -205,7 +205,8 @@ class RequestConditionValuesTest {
 
     @Test
     void normalizesCopySource() {
-        for (String source : new String[] {"b/secret/x", "b--at--s/secret/x", "/b/secret/x", "b/%73ecret/x"}) {
+        for (String source :
+                new String[] {"b/secret/x", "b--at--s/secret/x", "/b/secret/x", "b/%73ecret/x"}) {
             assertThat(
                             values(
                                             Action.PUT_OBJECT,
