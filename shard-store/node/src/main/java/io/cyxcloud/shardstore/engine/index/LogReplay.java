@@ -5,7 +5,6 @@ import io.cyxcloud.shardstore.engine.log.SegmentFiles;
 import io.cyxcloud.shardstore.engine.log.SegmentScan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.ClosedChannelException;
 import java.nio.file.NoSuchFileException;
 
 /** Visits the record headers in a range of the log. */
@@ -25,7 +24,7 @@ public final class LogReplay {
                 long end = segment.getKey() == to.segment() ? to.offset() : segment.getValue();
                 try {
                     var _ = scan.scan(new LogPoint(segment.getKey(), start), end, visitor);
-                } catch (NoSuchFileException | ClosedChannelException e) {
+                } catch (NoSuchFileException e) {
                     if (files.sizes().containsKey(segment.getKey())) {
                         throw e;
                     }

@@ -4,7 +4,6 @@ import io.cyxcloud.events.file.DurableFiles;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -13,12 +12,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores segments as files in one directory, starting with {@code segment-0000000000.seg}. Writes
  * use O_DIRECT where supported, because filling new page cache pages costs more CPU than all other
- * work on a shard. The same holds for large reads. Up to two read channels stay open for each
- * segment that has been read, which is 8 per GiB with 256 MiB segments.
+ * work on a shard. The same holds for large reads.
  */
 public final class DiskSegmentFiles implements SegmentFiles {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSegmentFiles.class);
@@ -54,8 +50,7 @@ public final class DiskSegmentFiles implements SegmentFiles {
     private final long reserveBytes;
     private final FileStore fileStore;
     private final boolean direct;
-    private final ConcurrentHashMap<Long, FileChannel> readers = new ConcurrentHashMap<>();
-    private final ConcurrentHashMap<Long, FileChannel> directReaders = new ConcurrentHashMap<>();
+    private final ReadChannels readers = new ReadChannels(this::openReader);
 
     /**
      * Opens the segment directory, creating it if needed.
@@ -191,15 +186,7 @@ public final class DiskSegmentFiles implements SegmentFiles {
         if (Files.deleteIfExists(path(segment))) {
             syncDirectory();
         }
-        // Concurrent readers fail and then look up the shard again.
-        synchronized (readers) {
-            for (var channels : List.of(readers, directReaders)) {
-                FileChannel reader = channels.remove(segment);
-                if (reader != null) {
-                    reader.close();
-                }
-            }
-        }
+        readers.discard(one -> one == segment);
     }
 
     @Override
@@ -214,53 +201,33 @@ public final class DiskSegmentFiles implements SegmentFiles {
 
     private void read(long segment, long from, ByteBuffer into, boolean uncached)
             throws IOException {
-        FileChannel channel = reader(segment, uncached);
+        ReadChannels.Loan loan = readers.borrow(segment, uncached);
         long position = from;
         try {
             while (into.hasRemaining()) {
-                int count = channel.read(into, position);
+                int count = loan.channel().read(into, position);
                 if (count < 0 || (uncached && count % RecordCodec.ALIGNMENT_BYTES != 0)) {
                     throw new EOFException("segment " + segment + " ends near " + position);
                 }
                 position += count;
             }
-        } catch (ClosedChannelException e) {
-            // Interrupting a reader closes the channel. The next read reopens it.
-            (uncached ? directReaders : readers).remove(segment, channel);
-            throw e;
+        } finally {
+            readers.release(loan);
         }
     }
 
     @Override
     public void probe(long segment) throws IOException {
-        Set<OpenOption> options = new HashSet<>(Set.of(StandardOpenOption.READ));
-        if (direct) {
-            options.add(DIRECT.orElseThrow()); // The page cache would hide a dead disk.
-        }
-        try (FileChannel channel = FileChannel.open(path(segment), options)) {
+        // The page cache would hide a dead disk.
+        try (FileChannel channel = openReader(segment, direct)) {
             var _ = channel.read(AlignedBuffer.allocate(RecordCodec.ALIGNMENT_BYTES), 0);
         }
     }
 
-    private FileChannel reader(long segment, boolean uncached) throws IOException {
-        ConcurrentHashMap<Long, FileChannel> channels = uncached ? directReaders : readers;
-        FileChannel open = channels.get(segment);
-        if (open != null) {
-            return open;
-        }
-        synchronized (readers) {
-            FileChannel earlier = channels.get(segment);
-            if (earlier != null) {
-                return earlier;
-            }
-            FileChannel fresh =
-                    uncached
-                            ? FileChannel.open(
-                                    path(segment), StandardOpenOption.READ, DIRECT.orElseThrow())
-                            : FileChannel.open(path(segment), StandardOpenOption.READ);
-            channels.put(segment, fresh);
-            return fresh;
-        }
+    private FileChannel openReader(long segment, boolean uncached) throws IOException {
+        return uncached
+                ? FileChannel.open(path(segment), StandardOpenOption.READ, DIRECT.orElseThrow())
+                : FileChannel.open(path(segment), StandardOpenOption.READ);
     }
 
     private void syncDirectory() throws IOException {
@@ -268,12 +235,7 @@ public final class DiskSegmentFiles implements SegmentFiles {
     }
 
     @Override
-    public void close() throws IOException {
-        for (FileChannel channel : readers.values()) {
-            channel.close();
-        }
-        for (FileChannel channel : directReaders.values()) {
-            channel.close();
-        }
+    public void close() {
+        readers.close();
     }
 }
