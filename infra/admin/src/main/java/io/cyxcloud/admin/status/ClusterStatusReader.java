@@ -40,7 +40,7 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.jobs.replication.Trouble;
 import io.cyxcloud.machine.log.BrokerDisks;
 import io.cyxcloud.placement.api.query.ChunkCount;
-import io.cyxcloud.placement.api.query.ObjectCount;
+import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.client.PurgeClient;
 import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.runtime.config.CyxConfig;
@@ -444,11 +444,8 @@ public final class ClusterStatusReader implements AutoCloseable {
     }
 
     private static StoredTotals stored(Metadata from) {
-        List<ObjectCount> counted = from.counts().objects(from.objectPartitions()).counts();
-        return new StoredTotals(
-                from.counts().buckets(),
-                counted.stream().mapToLong(ObjectCount::objectCount).sum(),
-                counted.stream().mapToLong(ObjectCount::sizeBytes).sum());
+        StoredSize total = from.counts().objects(from.objectPartitions());
+        return new StoredTotals(from.counts().buckets(), total.objectCount(), total.sizeBytes());
     }
 
     private PendingPurges pendingPurges(Metadata from)

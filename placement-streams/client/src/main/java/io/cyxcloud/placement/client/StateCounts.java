@@ -18,9 +18,9 @@ import io.cyxcloud.placement.api.query.MetadataResponse.AlertsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.JobsResponse;
-import io.cyxcloud.placement.api.query.MetadataResponse.ObjectCountsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.StoredSizeResponse;
 import io.cyxcloud.placement.api.query.MetadataTable;
-import io.cyxcloud.placement.api.query.ObjectCount;
+import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.HttpRoute;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
@@ -89,18 +89,21 @@ public final class StateCounts implements AutoCloseable {
     }
 
     /**
-     * Returns object counts by bucket.
+     * Returns the number and size of the current objects, including those that forks inherit.
      *
      * @throws io.cyxcloud.placement.api.MetadataUnavailableException if a partition does not
      *     respond within the deadline
      */
-    public Counted<ObjectCount> objects(int partitionCount) {
+    public StoredSize objects(int partitionCount) {
         return queryAllPartitions(
-                partitionCount,
-                FindObjectCounts::new,
-                ObjectCountsResponse.class,
-                ObjectCountsResponse::counts,
-                ObjectCountsResponse::ageMs);
+                        partitionCount,
+                        FindObjectCounts::new,
+                        StoredSizeResponse.class,
+                        response -> List.of(response.size()),
+                        _ -> 0)
+                .counts()
+                .stream()
+                .reduce(StoredSize.NONE, StoredSize::plus);
     }
 
     /**

@@ -34,7 +34,6 @@ import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
 import io.cyxcloud.placement.api.query.MetadataTable;
-import io.cyxcloud.placement.api.query.ObjectCount;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.PackMember;
 import io.cyxcloud.placement.api.query.PartPage;
@@ -71,7 +70,7 @@ public final class ObjectView implements PartitionView {
     private final ObjectScan scan;
     private final CloneScan inherited;
     private final PartitionDigester digests;
-    private final CachedRowCounter<List<ObjectCount>> counts;
+    private final CachedRowCounter<StoredSize> counts;
 
     public ObjectView(
             OpenPartition<ObjectReply> open, Rows rows, long initialHorizonMs, int rowsAsOfMax) {
@@ -82,7 +81,7 @@ public final class ObjectView implements PartitionView {
         this.scan = new ObjectScan(rows, rowsAsOfMax);
         this.inherited = new CloneScan(rows, Math.min(rowsAsOfMax, CloneScan.ROWS_MAX));
         this.digests = new PartitionDigester(MetadataTable.OBJECTS, open, rows);
-        this.counts = new CachedRowCounter<>(open, rows, 'o', ObjectRowCounter::new);
+        this.counts = new CachedRowCounter<>(open, rows, 'S', StoredSizes.CurrentTotal::new);
     }
 
     @Override
@@ -96,7 +95,7 @@ public final class ObjectView implements PartitionView {
     }
 
     /** Returns the counter of this partition's objects. */
-    public CachedRowCounter<List<ObjectCount>> counts() {
+    public CachedRowCounter<StoredSize> counts() {
         return counts;
     }
 

@@ -3,13 +3,16 @@ package io.cyxcloud.placement.object;
 import io.cyxcloud.events.object.ObjectEvent.SharedSizeChanged;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.VersionRow;
+import io.cyxcloud.placement.runtime.CachedRowCounter;
 import io.cyxcloud.placement.store.Rows;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
+import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,5 +96,23 @@ final class StoredSizes {
             bytes += part.sizeBytes();
         }
         return new StoredSize(0, bytes);
+    }
+
+    /** Adds up the {@link #current} sizes of the buckets and forks. It reads no object's row. */
+    static final class CurrentTotal implements CachedRowCounter.Tally<StoredSize> {
+        private StoredSize total = StoredSize.NONE;
+
+        @Override
+        public void add(Bytes key, byte[] row) {
+            BucketId bucket = ObjectKeys.bucketOf(key);
+            if (!bucket.equals(SystemBucket.ID) && !bucket.isRetained() && !bucket.isSnapshot()) {
+                total = total.plus(read(ByteBuffer.wrap(row).position(SIZE_BYTES)));
+            }
+        }
+
+        @Override
+        public StoredSize counts() {
+            return total;
+        }
     }
 }

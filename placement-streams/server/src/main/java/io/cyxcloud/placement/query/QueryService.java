@@ -70,7 +70,6 @@ import io.cyxcloud.placement.api.query.MetadataResponse.IdentityOutcomeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.LastChangeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.LastPurgeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.NotOwnerResponse;
-import io.cyxcloud.placement.api.query.MetadataResponse.ObjectCountsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectOutcomeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectPageResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.OutcomeUnknownResponse;
@@ -525,7 +524,7 @@ public final class QueryService implements MetadataRoute {
     private MetadataResponse counts(FindObjectCounts find, long deadlineNs)
             throws InterruptedException, TimeoutException {
         var counted = served.object(find.partition()).counts().take(deadlineNs);
-        return new ObjectCountsResponse(counted.counts(), counted.ageMs());
+        return new StoredSizeResponse(counted.counts());
     }
 
     private MetadataResponse outcomeUnknown(long offset) {

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the rows of one table of an open partition on demand, by scanning them while the fold
- * continues. No counters are stored, so an error cannot outlast a scan. A result is cached for nine
- * times the duration of its scan, which limits counting to a tenth of a core regardless of the row
- * count and the query rate. A scan that exceeds a query's deadline resumes with the next query.
+ * continues. A result is cached for nine times the duration of its scan, which limits counting to a
+ * tenth of a core regardless of the row count and the query rate. A scan that exceeds a query's
+ * deadline resumes with the next query.
  *
  * <p>Thread-safe; only one thread scans at a time.
  *

@@ -110,6 +110,19 @@ final class CloneLifetimeTest {
         }
     }
 
+    @Test
+    void theTotalOfCurrentObjectsIncludesForksButNotSnapshots() {
+        List.of("a", "b", "c").forEach(key -> at.put(key, at.streamed(), 0));
+        long sizeBytes = at.metadata.object(at.bucket, "a").orElseThrow().version().sizeBytes();
+        var _ = clones.snapshot(at.bucket, "s", 0);
+        var _ = clones.fork(at.bucket, null, "fork");
+        at.delete("a");
+        at.put("b", at.streamed(), 0);
+
+        assertThat(at.counts.objects(PackFixture.OBJECT_PARTITIONS))
+                .isEqualTo(new StoredSize(5, 5 * sizeBytes));
+    }
+
     private Clones dyingAfter(int stepCount) {
         var steps = new AtomicInteger();
         InvocationHandler handler =

@@ -55,6 +55,7 @@ import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.client.PurgeClient;
 import io.cyxcloud.placement.client.RoutedMetadata;
+import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.query.EndOffsetSource;
@@ -93,6 +94,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
 
     final Metadata metadata;
     final PurgeClient purges;
+    final StateCounts counts;
     final BucketId bucket;
     final FoldTask chunks;
     final List<FoldTask> objects = new ArrayList<>();
@@ -153,6 +155,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                         List.of(bucketCommands));
         metadata = new RoutedMetadata(queries, this, Duration.ofMinutes(1));
         purges = new PurgeClient(queries, Duration.ofMinutes(1));
+        counts = new StateCounts(queries, Duration.ofMinutes(1));
         bucket = Given.BUCKET;
         setWindow(HORIZON_MS);
     }

@@ -477,10 +477,7 @@ public sealed interface MetadataQuery {
         }
     }
 
-    /**
-     * Requests the partition's object counts by bucket. Not linearizable: the response includes its
-     * age.
-     */
+    /** Requests the number and size of the partition's current objects. Not linearizable. */
     record FindObjectCounts(int partition) implements MetadataQuery {
         @Override
         public MetadataTable table() {

@@ -222,17 +222,6 @@ public sealed interface MetadataResponse {
         }
     }
 
-    /**
-     * The object counts of a partition, grouped by bucket.
-     *
-     * @param ageMs time since counting started, in ms
-     */
-    record ObjectCountsResponse(List<ObjectCount> counts, long ageMs) implements MetadataResponse {
-        public ObjectCountsResponse {
-            counts = List.copyOf(counts);
-        }
-    }
-
     /** The active alerts of a partition, at most one of each kind. */
     record AlertsResponse(List<Alert> alerts) implements MetadataResponse {
         public AlertsResponse {
