@@ -69,7 +69,6 @@ public final class Replay {
      */
     public Replay(
             KafkaAccess kafka, ReplayStart start, Path directory, Consumer<Progress> reports) {
-
         this.kafka = kafka;
         this.start = start;
         this.directory = directory;

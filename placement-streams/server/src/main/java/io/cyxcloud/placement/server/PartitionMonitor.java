@@ -36,8 +36,8 @@ final class PartitionMonitor implements AutoCloseable {
     private void run(EmptyOffsets offsets, ClockMonitor clocks, Runnable proposer)
             throws InterruptedException {
         try (offsets) {
-            attempt(proposer); // The partitions are still opening, so this precedes the first
-            // write.
+            // The partitions are still opening, so this usually precedes the first write.
+            attempt(proposer);
             for (long step = 0; thread.pause(STEP); step++) {
                 attempt(offsets::step);
                 boolean isDue = step % STEPS_PER_CLOCK_CHECK == 0;

@@ -3,6 +3,7 @@ package io.cyxcloud.placement.model;
 import static io.cyxcloud.placement.model.PackFixture.HORIZON_MS;
 import static io.cyxcloud.placement.model.PackFixture.MINUTE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
