@@ -102,7 +102,8 @@ class Undelete(Operation):
 
     def is_skipped(self, world, bucket):
         denials = world.denials(self.user, "read write", self.bucket, self.key)
-        return bool(denials) or bucket.exceeds_quota(bucket.deleted[self.key].size)
+        is_full = bucket.exceeds_quota(bucket.deleted[self.key].size)
+        return bool(denials) or is_full or bucket.write_replaces_older_version(self.key)
 
     def effects(self, world, bucket):
         return set() if self.is_skipped(world, bucket) else {f"by {self.user}", bucket.versioning and "marker"}

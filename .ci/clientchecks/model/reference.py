@@ -143,6 +143,9 @@ class Bucket:
         kept = [one for one in self.versions(key) if not (null and one.null)]
         self.store(key, [*kept, replace(version, number=self.version_count, null=null)])
 
+    def write_replaces_older_version(self, key):
+        return self.versioning == "Suspended" and any(one.null and one.upload for one in self.versions(key)[:-1])
+
     def delete(self, key):
         last = self.current(key)
         if self.versioning:
@@ -273,6 +276,8 @@ class World:
         """Returns the guards for which a restore skips a key."""
         past, now = bucket.objects(point).get(key), bucket.current(key)
         guards = {"purge"} if key in bucket.points[point].purged else set()
+        if bucket.write_replaces_older_version(key):
+            guards.add("null version")
         if not past:
             return guards | self.denials(user, "delete", bucket.name, key)
         keeps_lock = now and now.locks() and now.upload == past.upload

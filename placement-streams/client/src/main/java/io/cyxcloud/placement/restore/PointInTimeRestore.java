@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.restore;
 
+import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.object.Annotation;
 import io.cyxcloud.events.object.AttributePath;
 import io.cyxcloud.events.object.ObjectAttributes;
@@ -17,6 +18,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName.NullVersion;
 import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.NoSuchBucketException;
@@ -84,6 +86,7 @@ public final class PointInTimeRestore implements Restore {
 
     private final Metadata metadata;
     private final BucketId bucket;
+    private final String bucketName;
     private final Point point;
     private final List<Long> startMs;
     private final long leaseEndMs;
@@ -111,7 +114,7 @@ public final class PointInTimeRestore implements Restore {
             Supplier<Quotas> batchQuotas) {
         this(
                 metadata.pinnedTo(bucket),
-                bucket.bucket(),
+                bucket,
                 point,
                 point.snapshot() == null ? leaseEndMs(metadata, bucket, point.timeMs()) : 0,
                 startMs,
@@ -123,7 +126,7 @@ public final class PointInTimeRestore implements Restore {
     /** Takes metadata that is pinned to the bucket, and does not check the point. */
     PointInTimeRestore(
             Metadata metadata,
-            BucketId bucket,
+            BucketRow bucket,
             Point point,
             long leaseEndMs,
             List<Long> startMs,
@@ -131,7 +134,8 @@ public final class PointInTimeRestore implements Restore {
             Supplier<UUID> ids,
             BatchQuotas batchQuotas) {
         this.metadata = metadata;
-        this.bucket = bucket;
+        this.bucket = bucket.bucket();
+        this.bucketName = bucket.name();
         this.point = point;
         this.startMs = List.copyOf(startMs);
         this.leaseEndMs = leaseEndMs;
@@ -217,6 +221,11 @@ public final class PointInTimeRestore implements Restore {
         if ((listed != null && current == null) || metadata.hasChangedSince(bucket, key, startMs)) {
             return overtaken(change);
         }
+        if (replacesOlderVersion(key, current)) {
+            return impossible(
+                    change,
+                    "it would replace an older null version; enable versioning, then repeat this");
+        }
         if (past != null) {
             boolean keepsCurrent = hasSnapshots || (now != null && now.versioned());
             Optional<String> excess =
@@ -228,6 +237,17 @@ public final class PointInTimeRestore implements Restore {
         return dryRun
                 ? RestoreStep.of(change, Outcome.PLANNED, "")
                 : apply(change, found, annotations, current == null ? null : current.revisionTag());
+    }
+
+    /**
+     * While versioning is suspended, a write replaces the null version even if it is noncurrent.
+     */
+    private boolean replacesOlderVersion(String key, @Nullable ObjectRow current) {
+        return (current == null || !current.nullVersion())
+                && metadata.find(bucket, key, new NullVersion()).row() != null
+                && metadata.bucket(bucketName)
+                        .filter(row -> row.rules().versioning() == BucketVersioning.SUSPENDED)
+                        .isPresent();
     }
 
     /**
@@ -266,8 +286,7 @@ public final class PointInTimeRestore implements Restore {
     }
 
     /**
-     * The partition reads a snapshot's object itself. One from the history is part of the command,
-     * because a replay may have a shorter history window.
+     * The partition reads a snapshot's object itself. One from the history is part of the command.
      */
     private ObjectCommand.ForKey command(
             String key, FoundVersion found, List<Annotation> annotations, @Nullable String etag) {

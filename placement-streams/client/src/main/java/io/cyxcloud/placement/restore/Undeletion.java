@@ -73,6 +73,7 @@ public final class Undeletion implements Restore {
 
     private final Metadata metadata;
     private final BucketId bucket;
+    private final BucketRow bucketRow;
     private final boolean isBucketDeleted;
     private final Scope scope;
     private final List<Long> startMs;
@@ -92,6 +93,7 @@ public final class Undeletion implements Restore {
             Supplier<Quotas> batchQuotas) {
         this.metadata = metadata.pinnedTo(bucket);
         this.bucket = bucket.bucket();
+        this.bucketRow = bucket;
         this.isBucketDeleted =
                 metadata.bucket(bucket.name())
                         .filter(row -> row.bucket().equals(bucket.bucket()))
@@ -148,7 +150,7 @@ public final class Undeletion implements Restore {
                 var restore =
                         new PointInTimeRestore(
                                 metadata,
-                                bucket,
+                                bucketRow,
                                 Point.at(timeMs),
                                 timeMs + horizonMs,
                                 startMs,

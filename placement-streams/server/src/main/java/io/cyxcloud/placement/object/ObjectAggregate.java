@@ -165,7 +165,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         ObjectState loaded = tables.load(command);
         Decision<ObjectEvent, ObjectReply> decision =
                 guard(
-                        restores.withAnnotations(sent, clones.decide(loaded, command, clock)),
+                        restores.complete(sent, loaded, clones.decide(loaded, command, clock)),
                         sent instanceof RestoreFromSnapshot ? sent : command,
                         clock);
         Writer writer = tables.claims().writerOf(sent);

@@ -13,10 +13,13 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.events.value.VersionName.NullVersion;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.api.query.StoredVersion;
 import io.cyxcloud.placement.api.row.AnnotationRow;
+import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.object.core.RestoredVersions;
 import io.cyxcloud.placement.object.core.SharedObjects;
 import io.cyxcloud.placement.runtime.core.Decision;
@@ -46,7 +49,7 @@ record Restores(VersionTables versions, CloneTables clones) {
         }
         ObjectVersion past = object.row().version();
         var identity = new ObjectIdentity(new VersionId(restore.commandId().value()), nowMs);
-        // withAnnotations adds the snapshot's annotations to the decision.
+        // complete() adds the snapshot's annotations to the decision.
         return CommitObject.withoutAnnotations(
                         restore.commandId(),
                         restore.bucket(),
@@ -64,12 +67,26 @@ record Restores(VersionTables versions, CloneTables clones) {
         return RestoredVersions.of(past, versions.current(command.bucket(), command.key()));
     }
 
-    /** Returns the decision, with the past annotations if it commits a restored version. */
-    Decision<ObjectEvent, ObjectReply> withAnnotations(
-            ObjectCommand sent, Decision<ObjectEvent, ObjectReply> decision) {
+    /**
+     * Returns the decision, with the past annotations if it commits a restored version. Rejects a
+     * restore that would replace a noncurrent version, because versioning has been suspended.
+     */
+    Decision<ObjectEvent, ObjectReply> complete(
+            ObjectCommand sent, ObjectState state, Decision<ObjectEvent, ObjectReply> decision) {
         if (decision.events().isEmpty()
                 || !(decision.events().getFirst() instanceof ObjectCommitted committed)) {
             return decision;
+        }
+        boolean isRestore =
+                sent instanceof RestoreFromSnapshot
+                        || (sent instanceof CommitObject commit && commit.restoredFromMs() > 0);
+        if (isRestore
+                && committed.nullVersion()
+                && state.find(new NullVersion()) instanceof ObjectRow replaced
+                && !replaced.equals(state.row())) {
+            return rejected(
+                    Rejection.INVALID_BUCKET_STATE,
+                    "versioning is suspended, so it would replace an older null version");
         }
         return switch (sent) {
             case RestoreFromSnapshot restore ->

@@ -32,6 +32,7 @@ import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamSlice;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName.NullVersion;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.api.query.ListQuery;
@@ -83,6 +84,7 @@ final class CloneModelTest {
     private final long seed = Seeds.next();
     private final Random random = new Random(seed);
     private final PackFixture at;
+    private final Map<BucketId, BucketVersioning> versioning = new HashMap<>();
     private final Clones clones;
     private final Map<BucketId, SortedMap<String, Content>> model = new LinkedHashMap<>();
     private final Map<BucketId, BucketId> sources = new HashMap<>();
@@ -160,15 +162,22 @@ final class CloneModelTest {
                 for (BucketId snapshot : snapshotsOf(bucket)) {
                     Content past = objects(snapshot).get(key);
                     if (past != null) {
-                        run(
+                        var restore =
                                 new RestoreFromSnapshot(
                                         at.command(),
                                         bucket,
                                         key,
                                         snapshot,
                                         objects.containsKey(key) ? "*" : null,
-                                        RequestOrigin.UNKNOWN));
-                        objects.put(key, past);
+                                        RequestOrigin.UNKNOWN);
+                        if (versioning.get(bucket) == BucketVersioning.SUSPENDED
+                                && hasOlderNullVersion(bucket, key)) {
+                            assertThat(at.metadata.execute(restore))
+                                    .isInstanceOf(ObjectRejected.class);
+                        } else {
+                            run(restore);
+                            objects.put(key, past);
+                        }
                     }
                 }
             }
@@ -180,6 +189,11 @@ final class CloneModelTest {
             }
             default -> maintain(bucket);
         }
+    }
+
+    private boolean hasOlderNullVersion(BucketId bucket, String key) {
+        return at.metadata.find(bucket, key, new NullVersion()).row() != null
+                && at.metadata.object(bucket, key).filter(ObjectRow::nullVersion).isEmpty();
     }
 
     private void deleteAndUndelete(BucketId bucket, String key) {
@@ -235,6 +249,7 @@ final class CloneModelTest {
                                 false,
                                 null);
                 at.broadcast(() -> new ApplyBucketRules(at.command(), bucket, rules, null, null));
+                versioning.put(bucket, rules.versioning());
             }
             default -> collect();
         }

@@ -310,6 +310,45 @@ class UndeletionTest {
     }
 
     @Test
+    void olderNullVersionSurvivesWhileVersioningIsSuspended() {
+        put("key");
+        setVersioning(BucketVersioning.ENABLED);
+        String last = put("key");
+        delete("key", null);
+        setVersioning(BucketVersioning.SUSPENDED);
+        List<String> before = described();
+
+        for (var steps :
+                List.of(
+                        undelete(0, false, true),
+                        undelete(0, false, false),
+                        undelete(0, true, false))) {
+            assertThat(steps)
+                    .singleElement()
+                    .matches(
+                            step -> !step.changes() && step.detail().contains("enable versioning"));
+        }
+        assertThat(described()).isEqualTo(before);
+
+        setVersioning(BucketVersioning.ENABLED);
+        var scope = Undeletion.Scope.since(0, false);
+        assertThat(
+                        at.undelete(
+                                BUCKET,
+                                "key",
+                                scope,
+                                () -> setVersioning(BucketVersioning.SUSPENDED)))
+                .singleElement()
+                .matches(step -> step.detail().contains("older null version"));
+        assertThat(described()).isEqualTo(before);
+
+        setVersioning(BucketVersioning.ENABLED);
+        assertThat(undelete(0, false, false)).allMatch(RestoreStep::changes);
+        assertThat(contents()).isEqualTo(Map.of("key", last));
+        assertThat(versions()).hasSize(4);
+    }
+
+    @Test
     void laterNullVersionStaysAndHoldsBackNoOtherVersion() {
         at.nowMs *= 2; // From 2026 on, the positions of versions follow their times.
         setVersioning(BucketVersioning.ENABLED);
