@@ -65,23 +65,7 @@ class DisasterIT {
     @Test
     void drillRecoversEverything(@TempDir Path directory) throws Exception {
         Path scratch = directory.resolve("drill");
-        StringWriter err = new StringWriter();
-        StringWriter out = new StringWriter();
-        CommandLine line = CyxCloud.commandLine();
-        line.setOut(new PrintWriter(out, true));
-        line.setErr(new PrintWriter(err, true));
-        int status =
-                line.execute(
-                        "drill",
-                        "--in",
-                        scratch.toString(),
-                        "--objects",
-                        String.valueOf(OBJECTS),
-                        "--json",
-                        "--set",
-                        "disk.capacity=4GiB");
-        assertThat(status).as("%s%s", err, out).isZero();
-        JsonNode report = Json.MAPPER.readTree(out.toString());
+        JsonNode report = drill(scratch);
         LOG.info("{}", report);
         assertThat(report.required("objectCount").asInt()).isEqualTo(OBJECTS);
         assertThat(report.required("salvaged").required("objectCount").asInt()).isEqualTo(OBJECTS);
@@ -132,12 +116,8 @@ class DisasterIT {
     @Tag("long")
     void aRecoveredClusterRewrapsItsKeysAndRecoversAgain(@TempDir Path directory) throws Exception {
         Path scratch = directory.resolve("drill");
-        var _ =
-                Commands.output(
-                        "drill",
-                        "--in=" + scratch,
-                        "--objects=" + OBJECTS,
-                        "--set=disk.capacity=4GiB");
+        // Objects written just before the disaster survive only if a backup step has them.
+        int lateCount = drill(scratch).required("lateRecoveredCount").asInt();
         List<Disk> disks;
         try (MachineCluster cluster = start(scratch)) {
             disks = cluster.disks();
@@ -159,13 +139,33 @@ class DisasterIT {
         try (MachineCluster cluster = start(scratch);
                 TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
             // The drill also writes a marker.
-            assertThat(objects.keys()).hasSize(OBJECTS + 1).contains("marker");
+            assertThat(objects.keys()).hasSize(OBJECTS + lateCount + 1).contains("marker");
             for (String key : objects.keys()) {
                 assertThat(scratch.resolve("salvaged/drill/" + key))
                         .hasBinaryContent(objects.get(key));
             }
             assertThat(needsOfRetiredKey(cluster).versionCount()).isZero();
         }
+    }
+
+    private static JsonNode drill(Path scratch) throws IOException {
+        StringWriter err = new StringWriter();
+        StringWriter out = new StringWriter();
+        CommandLine line = CyxCloud.commandLine();
+        line.setOut(new PrintWriter(out, true));
+        line.setErr(new PrintWriter(err, true));
+        int status =
+                line.execute(
+                        "drill",
+                        "--in",
+                        scratch.toString(),
+                        "--objects",
+                        String.valueOf(OBJECTS),
+                        "--json",
+                        "--set",
+                        "disk.capacity=4GiB");
+        assertThat(status).as("%s%s", err, out).isZero();
+        return Json.MAPPER.readTree(out.toString());
     }
 
     private static KeyNeeds needsOfRetiredKey(MachineCluster cluster) throws Exception {
