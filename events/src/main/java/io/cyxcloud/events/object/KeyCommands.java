@@ -55,6 +55,7 @@ final class KeyCommands {
                             c.atMs(),
                             c.version(),
                             c.bypassGovernance(),
+                            c.isRestore(),
                             origin);
             case PurgeObject c ->
                     new PurgeObject(

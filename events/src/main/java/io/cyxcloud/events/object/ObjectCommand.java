@@ -128,6 +128,7 @@ public sealed interface ObjectCommand {
      *
      * @param condition precondition on the specified version, or on the current one
      * @param bypassGovernance whether to bypass a governance-mode retention
+     * @param isRestore whether a restore or an undelete sends it, which must keep older versions
      */
     record DeleteObject(
             CommandId commandId,
@@ -137,9 +138,10 @@ public sealed interface ObjectCommand {
             long atMs,
             @Nullable VersionName version,
             boolean bypassGovernance,
+            boolean isRestore,
             RequestOrigin origin)
             implements ForVersion {
-        /** Creates the command without an origin. */
+        /** Creates an ordinary delete without an origin. */
         public DeleteObject(
                 CommandId commandId,
                 BucketId bucket,
@@ -156,6 +158,7 @@ public sealed interface ObjectCommand {
                     atMs,
                     version,
                     bypassGovernance,
+                    false,
                     RequestOrigin.UNKNOWN);
         }
     }

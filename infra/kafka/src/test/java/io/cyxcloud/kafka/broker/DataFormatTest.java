@@ -38,7 +38,7 @@ class DataFormatTest {
             Files.writeString(root.resolve(DATA.get(kind)), "data");
             kind.require(root);
         }
-        assertThat(root.resolve("disk-format-11")).isEmptyFile();
+        assertThat(root.resolve("disk-format-12")).isEmptyFile();
     }
 
     @Test

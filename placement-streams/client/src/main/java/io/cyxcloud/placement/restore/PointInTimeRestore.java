@@ -241,6 +241,7 @@ public final class PointInTimeRestore implements Restore {
 
     /**
      * While versioning is suspended, a write replaces the null version even if it is noncurrent.
+     * The partition rejects that too. This check serves dry runs, and precedes the quotas.
      */
     private boolean replacesOlderVersion(String key, @Nullable ObjectRow current) {
         return (current == null || !current.nullVersion())
@@ -294,7 +295,8 @@ public final class PointInTimeRestore implements Restore {
         var id = new CommandId(ids.get());
         WriteCondition condition = etag == null ? new IfAbsent() : new IfEtag(etag);
         if (past == null) {
-            return new DeleteObject(id, bucket, key, condition, metadata.logMs(), null, false);
+            return new DeleteObject(
+                    id, bucket, key, condition, metadata.logMs(), null, false, true, origin);
         }
         if (point.snapshot() != null) {
             return new RestoreFromSnapshot(id, bucket, key, point.source(bucket), etag, origin);
@@ -324,9 +326,7 @@ public final class PointInTimeRestore implements Restore {
             @Nullable String etag) {
         FoundVersion found = first;
         for (int attempt = 1; ; attempt++) {
-            ObjectReply reply =
-                    metadata.execute(
-                            command(change.key(), found, annotations, etag).withOrigin(origin));
+            ObjectReply reply = metadata.execute(command(change.key(), found, annotations, etag));
             if (attempt == ATTEMPTS_MAX
                     || found.copyLease() == null
                     || !(reply instanceof ObjectRejected rejected

@@ -339,7 +339,7 @@ public final class Undeletion implements Restore {
         ObjectRow past = deleted.row();
         if (past == null) {
             return new DeleteObject(
-                    id, bucket, key, position, version.modifiedMs(), null, false, origin);
+                    id, bucket, key, position, version.modifiedMs(), null, false, true, origin);
         }
         long timeMs = deleted.deletedMs() - 1;
         long leaseEndMs = timeMs + horizonMs;

@@ -73,32 +73,41 @@ record Restores(VersionTables versions, CloneTables clones) {
      */
     Decision<ObjectEvent, ObjectReply> complete(
             ObjectCommand sent, ObjectState state, Decision<ObjectEvent, ObjectReply> decision) {
-        if (decision.events().isEmpty()
-                || !(decision.events().getFirst() instanceof ObjectCommitted committed)) {
+        if (decision.events().isEmpty() || !isRestore(sent)) {
             return decision;
         }
-        boolean isRestore =
-                sent instanceof RestoreFromSnapshot
-                        || (sent instanceof CommitObject commit && commit.restoredFromMs() > 0);
-        if (isRestore
-                && committed.nullVersion()
+        if (decision.events().stream().anyMatch(Restores::writesNullVersion)
                 && state.find(new NullVersion()) instanceof ObjectRow replaced
                 && !replaced.equals(state.row())) {
             return rejected(
                     Rejection.INVALID_BUCKET_STATE,
-                    "versioning is suspended, so it would replace an older null version");
+                    "it would replace an older null version; enable versioning, then repeat this");
         }
-        return switch (sent) {
-            case RestoreFromSnapshot restore ->
-                    SharedObjects.annotated(
-                            decision.reply(),
-                            committed,
-                            clones.annotations(
-                                    Objects.requireNonNull(inSnapshot(restore)), restore.key()));
-            case CommitObject commit when commit.restoredFromMs() > 0 ->
-                    fromHistory(decision, committed, commit.annotations());
-            default -> decision;
+        if (!(decision.events().getFirst() instanceof ObjectCommitted committed)) {
+            return decision;
+        }
+        return sent instanceof RestoreFromSnapshot restore
+                ? SharedObjects.annotated(
+                        decision.reply(),
+                        committed,
+                        clones.annotations(
+                                Objects.requireNonNull(inSnapshot(restore)), restore.key()))
+                : fromHistory(decision, committed, ((CommitObject) sent).annotations());
+    }
+
+    private static boolean isRestore(ObjectCommand command) {
+        return switch (command) {
+            case RestoreFromSnapshot _ -> true;
+            case CommitObject commit -> commit.restoredFromMs() > 0;
+            case ObjectCommand.DeleteObject delete -> delete.isRestore();
+            default -> false;
         };
+    }
+
+    private static boolean writesNullVersion(ObjectEvent event) {
+        return (event instanceof ObjectCommitted committed && committed.nullVersion())
+                || (event instanceof ObjectEvent.DeleteMarkerCreated marker
+                        && marker.nullVersion());
     }
 
     /** A text may have been relocated or rewrapped since the sender listed it. */

@@ -42,6 +42,7 @@ import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.restore.Point;
 import io.cyxcloud.placement.restore.RestoreStep;
 import io.cyxcloud.placement.restore.TestRestore;
 import io.cyxcloud.placement.restore.Undeletion;
@@ -345,6 +346,30 @@ class UndeletionTest {
         setVersioning(BucketVersioning.ENABLED);
         assertThat(undelete(0, false, false)).allMatch(RestoreStep::changes);
         assertThat(contents()).isEqualTo(Map.of("key", last));
+        assertThat(versions()).hasSize(4);
+    }
+
+    @Test
+    void deletionOfARestoreKeepsAnOlderNullVersionIfVersioningIsSuspendedMeanwhile() {
+        put("other");
+        Point beforeKey = Point.at(at.nowMs);
+        at.nowMs += 10;
+        put("key");
+        setVersioning(BucketVersioning.ENABLED);
+        put("key");
+        List<String> before = described();
+
+        var racing = at.restore(beforeKey, () -> setVersioning(BucketVersioning.SUSPENDED));
+        assertThat(TestRestore.run(racing))
+                .singleElement()
+                .matches(step -> !step.changes() && step.detail().contains("enable versioning"));
+        assertThat(described()).isEqualTo(before);
+
+        setVersioning(BucketVersioning.ENABLED);
+        assertThat(TestRestore.run(at.restore(beforeKey, () -> {})))
+                .singleElement()
+                .matches(RestoreStep::changes);
+        assertThat(contents()).containsOnlyKeys("other");
         assertThat(versions()).hasSize(4);
     }
 

@@ -66,6 +66,7 @@ public final class SenderTime {
                             logMs,
                             null,
                             c.bypassGovernance(),
+                            c.isRestore(),
                             c.origin());
             default -> command;
         };

@@ -106,6 +106,7 @@ final class ExpiryDecider {
                         logMs,
                         name,
                         false,
+                        false,
                         expire.origin()),
                 logMs);
     }
