@@ -57,9 +57,9 @@ class DataFormatTest {
 
     @Test
     void rejectsANewerFormat() throws IOException {
-        Files.createFile(root.resolve("disk-format-12"));
+        Files.createFile(root.resolve("disk-format-13"));
         assertThatThrownBy(() -> DataFormat.DISK.require(root))
-                .hasMessageContaining("has data format 12");
+                .hasMessageContaining("has data format 13");
     }
 
     @Test
