@@ -4,5 +4,6 @@
     <target>System.err</target>
     <encoder><pattern>%-5level %msg%n</pattern></encoder>
   </appender>
+  <logger name="io.cyxcloud.runtime.scratch" level="WARN"/>
   <root level="ERROR"><appender-ref ref="ERR"/></root>
 </configuration>

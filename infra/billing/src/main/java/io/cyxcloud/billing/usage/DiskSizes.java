@@ -2,25 +2,15 @@ package io.cyxcloud.billing.usage;
 
 import io.cyxcloud.billing.usage.core.SizeStore;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
-import io.cyxcloud.runtime.process.DirectoryTree;
-import java.io.IOException;
+import io.cyxcloud.runtime.scratch.Scratch;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.apache.kafka.common.utils.Bytes;
 
-/**
- * Stores sizes on disk, because there may be billions. The temporary directory is deleted on close.
- * Not thread-safe.
- */
+/** Stores sizes in scratch space, because there may be billions. Not thread-safe. */
 final class DiskSizes implements SizeStore, AutoCloseable {
-    private final Path directory;
-    private final StandaloneRocksStore rows;
-
-    DiskSizes() throws IOException {
-        this.directory = Files.createTempDirectory("cyxcloud-usage");
-        this.rows = new StandaloneRocksStore(directory.resolve("sizes"));
-    }
+    private final Scratch scratch = new Scratch();
+    private final StandaloneRocksStore rows =
+            new StandaloneRocksStore(scratch.directory().resolve("sizes"));
 
     @Override
     public long get(byte[] key) {
@@ -38,8 +28,8 @@ final class DiskSizes implements SizeStore, AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        rows.close();
-        DirectoryTree.delete(directory);
+    public void close() {
+        rows.discard();
+        scratch.close();
     }
 }

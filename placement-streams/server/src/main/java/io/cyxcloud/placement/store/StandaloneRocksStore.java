@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
+import org.rocksdb.IndexType;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -29,6 +30,7 @@ import org.rocksdb.RocksDB;
 public final class StandaloneRocksStore implements BytesStore {
     private static final long WRITE_BUFFER_BYTES = 16L << 20;
     private static final int FILES_BEFORE_COMPACTION = 8;
+    private static final int OPEN_FILES_MAX = 256;
     private static final long CACHE_BYTES = 32L << 20;
 
     /**
@@ -69,6 +71,7 @@ public final class StandaloneRocksStore implements BytesStore {
                 new Options()
                         .setLevel0FileNumCompactionTrigger(FILES_BEFORE_COMPACTION)
                         .setWriteBufferSize(WRITE_BUFFER_BYTES)
+                        .setMaxOpenFiles(OPEN_FILES_MAX)
                         .setMemtableWholeKeyFiltering(true)
                         .setMemtablePrefixBloomSizeRatio(BoundedRocksDb.BUFFER_FILTER_SHARE)
                         // Files above the bottom level are soon rewritten.
@@ -77,6 +80,10 @@ public final class StandaloneRocksStore implements BytesStore {
                         .setTableFormatConfig(
                                 new BlockBasedTableConfig()
                                         .setBlockCache(cache)
+                                        // Outside the cache, these would grow with the rows.
+                                        .setCacheIndexAndFilterBlocks(true)
+                                        .setIndexType(IndexType.kTwoLevelIndexSearch)
+                                        .setPartitionFilters(true)
                                         .setFilterPolicy(filter));
         db = new RocksStore(directory, options);
     }
@@ -179,17 +186,21 @@ public final class StandaloneRocksStore implements BytesStore {
 
     @Override
     public void close() {
-        if (!open) {
-            return;
-        }
-        open = false;
         try {
-            flush();
+            if (open) {
+                flush();
+            }
         } finally {
-            db.close();
-            filter.close();
-            cache.close();
+            discard();
         }
+    }
+
+    /** Closes the store without writing its latest rows. */
+    public void discard() {
+        open = false;
+        db.close();
+        filter.close();
+        cache.close();
     }
 
     private void accountCached(byte @Nullable [] recentRow) {

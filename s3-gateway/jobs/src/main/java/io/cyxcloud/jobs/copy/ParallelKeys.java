@@ -3,11 +3,14 @@ package io.cyxcloud.jobs.copy;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Works on several keys at a time. */
 public final class ParallelKeys {
@@ -56,5 +59,34 @@ public final class ParallelKeys {
                 threads.shutdownNow();
             }
         }
+    }
+
+    /** Like {@link #forEach}, for any number of items: each is read when a thread is free. */
+    public static <T> void drain(Iterable<T> items, int inFlightMax, Step<T> step)
+            throws IOException {
+        Iterator<T> rest = items.iterator();
+        AtomicBoolean hasEnded = new AtomicBoolean();
+        forEach(
+                Collections.nCopies(inFlightMax, step),
+                inFlightMax,
+                work -> {
+                    try {
+                        while (true) {
+                            T item;
+                            synchronized (rest) {
+                                if (hasEnded.get() || !rest.hasNext()) {
+                                    return;
+                                }
+                                item = rest.next();
+                            }
+                            if (Thread.currentThread().isInterrupted()) {
+                                throw new InterruptedIOException();
+                            }
+                            work.run(item);
+                        }
+                    } finally {
+                        hasEnded.set(true);
+                    }
+                });
     }
 }
