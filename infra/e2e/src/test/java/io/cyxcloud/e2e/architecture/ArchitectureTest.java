@@ -245,7 +245,7 @@ class ArchitectureTest {
         // metrics files and positions are written at every start; documents can be generated again
         String disposable =
                 "ProcessMonitor|ManPages|SimulateCommand|MigrationReport|StoreDirectory|DiskLock";
-        String syncedAfterwards = "Salvage|recovery\\.Reconciliation|StateDisk";
+        String syncedAfterwards = "Salvage|DirectoryTarget|recovery\\.Reconciliation|StateDisk";
         String safeUnderEitherName = "transfer\\.Moves";
         String listed = String.join("|", disposable, syncedAfterwards, safeUnderEitherName);
         String writes = "write|writeString|move|copy|newOutputStream|newBufferedWriter";

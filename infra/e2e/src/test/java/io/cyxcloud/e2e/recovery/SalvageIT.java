@@ -148,10 +148,14 @@ class SalvageIT {
                 files.toString(),
                 "--bucket",
                 FORK,
+                "--bucket",
+                FORK + "-source",
                 "--key-file",
                 cluster.secrets().keyFile().toString());
-        forked.forEach(
-                (key, body) -> assertThat(files.resolve(FORK).resolve(key)).hasBinaryContent(body));
+        for (String bucket : List.of(FORK, FORK + "-source")) {
+            forked.forEach(
+                    (key, body) -> assertThat(files.resolve(bucket, key)).hasBinaryContent(body));
+        }
     }
 
     /** Returns the objects of a fork, which no label names. */

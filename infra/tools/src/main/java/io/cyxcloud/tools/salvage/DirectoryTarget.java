@@ -6,16 +6,24 @@ import io.cyxcloud.tools.salvage.core.FoundVersion;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.Collection;
+import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Restores salvaged objects into a directory, with one subdirectory per bucket. Only the newest
- * version of an object is kept.
+ * version of an object is kept. Files are durable only after {@link #finish}.
  */
 public final class DirectoryTarget implements SalvageTarget {
+    /** Above this, one sync of the file system is cheaper, although it waits for other writers. */
+    private static final int FILES_SYNCED_MAX = 1_000;
+
+    private final LongAdder storedCount = new LongAdder();
     private final Path directory;
 
     /**
@@ -47,13 +55,29 @@ public final class DirectoryTarget implements SalvageTarget {
         TransferLocation place =
                 new Local(directory.resolve(version.origin().bucket())).resolve(name);
         if (place instanceof Local(Path target)) {
-            if (isMarker) {
-                DurableFiles.createDirectories(target);
-                return;
+            storedCount.increment();
+            Path parent = isMarker ? target : Objects.requireNonNull(target.getParent());
+            if (!Files.isDirectory(parent)) {
+                Files.createDirectories(parent);
             }
-            DurableFiles.createParents(target);
-            Files.setLastModifiedTime(file, FileTime.fromMillis(version.timestampMs()));
-            DurableFiles.move(file, target);
+            if (!isMarker) {
+                Files.setLastModifiedTime(file, FileTime.fromMillis(version.timestampMs()));
+                Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
+            }
+        }
+    }
+
+    @Override
+    public void finish() throws IOException {
+        if (storedCount.sum() <= FILES_SYNCED_MAX) {
+            DurableFiles.syncTree(directory);
+            return;
+        }
+        // Java has no syncfs(2).
+        Process sync = new ProcessBuilder("sync", "-f", directory.toString()).start();
+        String error = new String(sync.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (sync.onExit().join().exitValue() != 0) {
+            throw new OperatorException("the restored files may be incomplete: " + error.strip());
         }
     }
 

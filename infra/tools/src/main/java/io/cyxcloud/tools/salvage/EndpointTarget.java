@@ -3,13 +3,11 @@ package io.cyxcloud.tools.salvage;
 import io.cyxcloud.events.object.AttributePath;
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.StreamOrigin;
-import io.cyxcloud.runtime.process.DirectoryTree;
+import io.cyxcloud.runtime.scratch.Scratch;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.Transfers;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 
@@ -18,18 +16,17 @@ public final class EndpointTarget implements SalvageTarget, AutoCloseable {
     private final S3Endpoint endpoint;
     private final Transfers transfers;
     private final boolean versioned;
-    private final Path scratch;
+    private final Scratch scratch = new Scratch();
 
     /**
      * Creates a target that takes ownership of the endpoint.
      *
      * @param versioned whether to enable versioning on the buckets
      */
-    public EndpointTarget(S3Endpoint endpoint, boolean versioned) throws IOException {
+    public EndpointTarget(S3Endpoint endpoint, boolean versioned) {
         this.endpoint = endpoint;
         this.transfers = new Transfers(endpoint);
         this.versioned = versioned;
-        this.scratch = Files.createTempDirectory("cyxcloud-salvage");
     }
 
     @Override
@@ -53,13 +50,12 @@ public final class EndpointTarget implements SalvageTarget, AutoCloseable {
 
     @Override
     public Path scratch() {
-        return scratch;
+        return scratch.directory();
     }
 
     @Override
-    public void close() throws IOException {
-
+    public void close() {
         endpoint.close();
-        DirectoryTree.delete(scratch);
+        scratch.close();
     }
 }

@@ -6,9 +6,7 @@ import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.core.StoreImage;
 import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.backup.restore.RestorePlanner;
-import io.cyxcloud.events.object.ObjectBody;
-import io.cyxcloud.events.object.ObjectBody.Inline;
-import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
@@ -16,6 +14,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.api.query.MetadataTable;
+import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.bucket.BucketTables;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
@@ -27,51 +26,50 @@ import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.process.DirectoryTree;
+import io.cyxcloud.runtime.process.ProgressLines;
+import io.cyxcloud.runtime.scratch.Scratch;
+import io.cyxcloud.runtime.scratch.ScratchCodec;
+import io.cyxcloud.runtime.scratch.ScratchException;
+import io.cyxcloud.runtime.scratch.ScratchTable;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
-import io.cyxcloud.tools.salvage.core.KnownVersions;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * The inline objects in the log's backup, whose bytes exist nowhere else, the copies, which no
- * label names, and the purged keys. The commands after the checkpoint are folded as in a replay, in
- * a temporary directory that is deleted on close. One thread reads the backup; afterwards the
- * instance is thread-safe.
+ * Reads the inline objects in the log's backup, whose bytes exist nowhere else, the copies, which
+ * no label names, and the purged keys. The commands after the checkpoint are folded as in a replay,
+ * one partition at a time. Not thread-safe.
  */
-final class LoggedObjects implements AutoCloseable {
+final class LoggedObjects {
     private static final String WITHOUT_BACKUP =
             "Objects up to ingest.inlineSizeMax that are not packed yet may be missing, and so may"
                     + " copies and forks that share their bytes. Purged objects may reappear";
 
-    private final List<FoundVersion> versions = new ArrayList<>();
-    private final List<FoundVersion> copies = new ArrayList<>();
-    private final KnownVersions known = new KnownVersions();
-    private final CloseableStack resources = new CloseableStack();
-    private final Path directory;
-    private final StandaloneRocksStore bytes; // Keyed by wrapped data key, which is unique.
+    private final Scratch scratch;
+    private final Candidates found;
+    private final ProgressLines rows;
     private boolean hasFailed;
     private int unreadableCount;
+    private long inlineCount;
 
-    private LoggedObjects() throws IOException {
-        Path created = Files.createTempDirectory("cyxcloud-salvage-log");
-        this.directory = created;
-        resources.add(() -> DirectoryTree.delete(created));
-        this.bytes = store("bytes", resources);
+    private LoggedObjects(Scratch scratch, Candidates found, Consumer<String> progress) {
+        this.scratch = scratch;
+        this.found = found;
+        this.rows = new ProgressLines(progress, "rows and records of the log's backup processed");
     }
 
-    /** Reads the latest log in a backup. The result has no objects if there is no usable log. */
-    static LoggedObjects read(BackupStore backup, Consumer<String> progress) throws IOException {
-        LoggedObjects read = new LoggedObjects();
+    /** Adds as much of the latest log in a backup as can be read to the candidates. */
+    static LoggedObjects read(
+            BackupStore backup, Scratch scratch, Candidates found, Consumer<String> progress) {
+        LoggedObjects read = new LoggedObjects(scratch, found, progress);
         try {
             // Files with too few shards have no names, so a listing omits them.
             read.unreadableCount =
@@ -94,11 +92,11 @@ final class LoggedObjects implements AutoCloseable {
                                 .formatted(read.unreadableCount, end));
             }
             return read;
+        } catch (ScratchException e) {
+            throw e;
         } catch (IOException | RuntimeException e) {
-            read.close();
-            LoggedObjects none = new LoggedObjects();
-            none.fail(Objects.toString(e.getMessage(), e.toString()), progress);
-            return none;
+            read.fail(Objects.toString(e.getMessage(), e.toString()), progress);
+            return read;
         }
     }
 
@@ -117,32 +115,8 @@ final class LoggedObjects implements AutoCloseable {
         return unreadableCount;
     }
 
-    /** Returns the existing inline versions, without their bytes. */
-    List<FoundVersion> versions() {
-        return versions;
-    }
-
-    /** Returns the existing versions that share the data of another object. */
-    List<FoundVersion> copies() {
-        return copies;
-    }
-
-    KnownVersions known() {
-        return known;
-    }
-
-    /** Returns the inline body with its spilled bytes restored. */
-    synchronized Inline withBytes(Inline body) {
-        byte[] ciphertext = bytes.get(rowKey(body));
-        if (ciphertext == null) {
-            throw new IllegalStateException("the inline body is not in the backup");
-        }
-        return body.withCiphertext(ciphertext);
-    }
-
-    @Override
-    public void close() {
-        resources.close();
+    long inlineCount() {
+        return inlineCount;
     }
 
     private void fold(RestorePlan plan) throws IOException {
@@ -154,125 +128,111 @@ final class LoggedObjects implements AutoCloseable {
                         objectPartitions,
                         partitionCount(plan, Topics.PLACEMENTS),
                         _ -> {});
-        try (CloseableStack opened = new CloseableStack()) {
-            Map<TopicPartition, ReplayedPartition> folds = new HashMap<>();
-            Rows buckets = open(plan, MetadataTable.BUCKETS, 0, limits, folds, opened);
-            List<Rows> objects = new ArrayList<>();
-            for (int p = 0; p < objectPartitions; p++) {
-                objects.add(open(plan, MetadataTable.OBJECTS, p, limits, folds, opened));
+        ScratchTable<LoggedRecord> commands = scratch.table(ScratchCodec.of(LoggedRecord.class));
+        Set<String> topics = Set.of(input(MetadataTable.BUCKETS), input(MetadataTable.OBJECTS));
+        plan.readRecords(record -> {
+            rows.increment();
+            if (topics.contains(record.topic())) {
+                commands.put(record, record.topic(), record.partition(), record.offset());
             }
-            plan.readRecords(record -> {
-                var at = new TopicPartition(record.topic(), record.partition());
-                ReplayedPartition fold = folds.get(at);
-                if (fold != null) {
-                    fold.fold(record.toConsumerRecord());
-                }
-            });
-            Map<BucketId, String> names = new BucketTables(buckets).names();
-            objects.forEach(rows -> collect(new StoredVersions(rows), names));
+        });
+        Map<BucketId, String> names;
+        try (CloseableStack opened = new CloseableStack()) {
+            names =
+                    new BucketTables(open(plan, MetadataTable.BUCKETS, 0, limits, commands, opened))
+                            .names();
+        }
+        for (int p = 0; p < objectPartitions; p++) {
+            try (CloseableStack opened = new CloseableStack()) {
+                collect(
+                        new StoredVersions(
+                                open(plan, MetadataTable.OBJECTS, p, limits, commands, opened)),
+                        names);
+            }
         }
     }
 
-    /** Seeds a partition from the checkpoint, and adds it by the base name of its commands. */
+    private static String input(MetadataTable table) {
+        return TopicPrefix.strip(AggregateKind.of(table).inputs().getFirst());
+    }
+
+    /** Seeds a partition from the checkpoint, and folds its commands. */
     private Rows open(
             RestorePlan plan,
             MetadataTable table,
             int partition,
             FoldLimits limits,
-            Map<TopicPartition, ReplayedPartition> folds,
+            ScratchTable<LoggedRecord> commands,
             CloseableStack opened)
             throws IOException {
         AggregateKind kind = AggregateKind.of(table);
-        StandaloneRocksStore store = store(kind.store() + "-" + partition, opened);
+        Path directory = scratch.directory().resolve(kind.store() + "-" + partition);
+        opened.add(() -> DirectoryTree.delete(directory));
+        StandaloneRocksStore store = new StandaloneRocksStore(directory);
+        opened.add(store::discard);
         for (StoreImage image : plan.stores()) {
             if (image.store().equals(kind.store()) && image.partition() == partition) {
-                plan.backup().readRows(image, (key, value) -> store.put(Bytes.wrap(key), value));
+                plan.backup()
+                        .readRows(
+                                image,
+                                (key, value) -> {
+                                    store.put(Bytes.wrap(key), value);
+                                    rows.increment();
+                                });
             }
         }
-        folds.put(
-                new TopicPartition(TopicPrefix.strip(kind.inputs().getFirst()), partition),
-                opened.add(new ReplayedPartition(table, partition, store, limits)));
+        ReplayedPartition fold = opened.add(new ReplayedPartition(table, partition, store, limits));
+        for (LoggedRecord command : commands.under(input(table), partition)) {
+            fold.fold(command.toConsumerRecord());
+            rows.increment();
+        }
         return new Rows(store);
     }
 
     private void collect(StoredVersions stored, Map<BucketId, String> names) {
-        List<Map.Entry<Long, FoundVersion>> bySequence = new ArrayList<>();
-        stored.forEachInline((bucket, key, row) -> {
-            ObjectVersion version = row.version();
-            String name = names.get(bucket);
-            if (name != null && version.body() instanceof Inline body) {
-                bytes.put(rowKey(body), body.ciphertext().toArray());
-                known.addInline(body.key());
-                var found =
-                        new FoundVersion(
-                                StreamOrigin.of(name, key, version.attributes()),
-                                body.withoutCiphertext(),
-                                version.modifiedMs());
-                bySequence.add(Map.entry(row.sequence(), found));
-            }
-        });
-        // Keep the order of a key's versions even if the gateways' clocks differ.
-        bySequence.sort(Map.Entry.comparingByKey());
-        Map<String, Long> latestMs = new HashMap<>();
-        for (Map.Entry<Long, FoundVersion> entry : bySequence) {
-            FoundVersion found = entry.getValue();
-            long atMs = latestMs.merge(found.toString(), found.timestampMs(), Math::max);
-            versions.add(new FoundVersion(found.origin(), found.body(), atMs));
-        }
-        stored.forEachCopy((bucket, key, row) -> {
-            ObjectVersion version = row.version();
-            String name = names.get(bucket);
-            if (name != null) {
-                copies.add(
-                        new FoundVersion(
-                                StreamOrigin.of(name, key, version.attributes()),
-                                version.body(),
-                                version.modifiedMs()));
-            }
-        });
-        stored.forEachShared(
-                names.keySet(),
-                (bucket, key, row) -> {
-                    ObjectVersion version = row.version();
-                    ObjectBody body = version.body();
-                    if (body instanceof Inline inline) {
-                        bytes.put(rowKey(inline), inline.ciphertext().toArray());
-                        body = inline.withoutCiphertext();
-                    }
-                    if (!(body instanceof ObjectBody.Streamed)) {
-                        known.addShared(body.dataKeys().getFirst());
-                    }
-                    copies.add(
-                            new FoundVersion(
-                                    StreamOrigin.of(
-                                            Objects.requireNonNull(names.get(bucket)),
-                                            key,
-                                            version.attributes()),
-                                    body,
-                                    version.modifiedMs()));
-                });
-        for (StoredVersions.PurgedKey purged : stored.purgedKeys()) {
+        stored.forEachPurged(purged -> {
             if (!purged.bucket().equals(SystemBucket.ID) && !purged.bucket().isRetained()) {
-                known.addPurge(
-                        names.get(purged.bucket()),
+                found.addPurge(
+                        names.getOrDefault(purged.bucket(), Candidates.ANY_BUCKET),
                         purged.key(),
                         purged.atMs(),
                         purged.remaining());
             }
+        });
+        ScratchTable<FoundVersion> inline = scratch.table(Candidates.VERSION);
+        stored.forEachInline(
+                named(names, (one, row) -> inline.put(one, one.toString(), row.sequence())));
+        // Keep the order of a key's versions even if the gateways' clocks differ.
+        String name = "";
+        long atMs = 0;
+        for (FoundVersion one : inline) {
+            atMs =
+                    one.toString().equals(name)
+                            ? Math.max(atMs, one.timestampMs())
+                            : one.timestampMs();
+            name = one.toString();
+            found.addInline(new FoundVersion(one.origin(), one.body(), atMs));
+            inlineCount++;
         }
+        StoredVersions.VersionSink shared = named(names, (one, _) -> found.addShared(one));
+        stored.forEachCopy(shared);
+        stored.forEachShared(names.keySet(), shared);
     }
 
-    private StandaloneRocksStore store(String name, CloseableStack owner) {
-        StandaloneRocksStore store = new StandaloneRocksStore(directory.resolve(name));
-        owner.add(store::close);
-        return store;
+    /** Returns a sink for the versions of the buckets that exist. */
+    private StoredVersions.VersionSink named(
+            Map<BucketId, String> names, BiConsumer<FoundVersion, ObjectRow> sink) {
+        return (bucket, key, row) -> {
+            rows.increment();
+            String name = names.get(bucket);
+            if (name != null) {
+                StreamOrigin origin = StreamOrigin.of(name, key, row.version().attributes());
+                sink.accept(new FoundVersion(origin, row.version().body(), row.modifiedMs()), row);
+            }
+        };
     }
 
     private static int partitionCount(RestorePlan plan, Topic<?> topic) {
         return plan.endOffsets().getOrDefault(topic.baseName(), List.of()).size();
-    }
-
-    private static Bytes rowKey(Inline body) {
-        return Bytes.wrap(body.key().wrapped().toArray());
     }
 }

@@ -4,11 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.backup.files.DiskFiles;
 import io.cyxcloud.backup.files.OfflineDisks;
+import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.object.Encryption;
-import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.PackShape;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.ingest.DataPath;
 import io.cyxcloud.ingest.InlineBodies;
@@ -18,27 +20,27 @@ import io.cyxcloud.ingest.keys.ClientKey;
 import io.cyxcloud.ingest.keys.KeyChoice;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.pack.PackedBodies;
+import io.cyxcloud.jobs.copy.ParallelKeys;
 import io.cyxcloud.runtime.error.OperatorException;
-import io.cyxcloud.tools.salvage.core.FoundCopies;
-import io.cyxcloud.tools.salvage.core.FoundObject;
-import io.cyxcloud.tools.salvage.core.FoundStream;
+import io.cyxcloud.runtime.process.ProgressLines;
+import io.cyxcloud.runtime.scratch.Scratch;
+import io.cyxcloud.runtime.scratch.ScratchException;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
-import io.cyxcloud.tools.salvage.core.PackedVersions;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 
 /**
  * Restores objects from the stopped disks, using the normal read path. Blocking; an instance
@@ -47,6 +49,11 @@ import java.util.function.Consumer;
 public final class Salvage implements AutoCloseable {
     private static final int PARALLELISM = 8;
 
+    /** Each takes up to 16 MiB of heap, and as much direct memory. */
+    private static final int PACKS_IN_FLIGHT = 2;
+
+    private final Scratch scratch = new Scratch();
+    private final Candidates found = new Candidates(scratch);
     private final OfflineDisks disks;
     private final DiskFiles backup;
     private final InlineBodies inlineBodies;
@@ -54,10 +61,9 @@ public final class Salvage implements AutoCloseable {
     private final DataPath path;
     private final Consumer<String> progress;
     private final List<ClientKey> customerKeys;
-    private final LongAdder versions = new LongAdder();
+    private final ProgressLines versions;
     private final LongAdder bytes = new LongAdder();
     private final LongAdder failed = new LongAdder();
-    private PackedVersions packed = new PackedVersions();
 
     /**
      * Selects the objects to restore.
@@ -87,7 +93,8 @@ public final class Salvage implements AutoCloseable {
         this.backup = DiskFiles.ofDisks(disks, keys);
         this.customerKeys = List.copyOf(customerKeys);
         this.progress = progress;
-        this.scanner = new StreamLabelScanner(disks, keys, progress);
+        this.versions = new ProgressLines(progress, "versions restored");
+        this.scanner = new StreamLabelScanner(disks, keys, scratch, found, progress);
         this.path = scanner.path();
         this.inlineBodies = new InlineBodies(keys);
     }
@@ -95,103 +102,95 @@ public final class Salvage implements AutoCloseable {
     /** Restores the selected objects to the target. */
     public SalvageReport run(Selection selection, SalvageTarget target) throws IOException {
         progress.accept("reading stream labels on %d disks".formatted(disks.count()));
+        scanner.run();
+        LoggedObjects logged = LoggedObjects.read(backup, scratch, found, progress);
+        SalvagePlan plan = new SalvagePlan(found, selection, scratch, progress);
+        progress.accept(
+                "found %,d objects; restoring %,d versions"
+                        .formatted(plan.objectCount(), plan.versionCount()));
+        List<String> missing =
+                selection.buckets().stream()
+                        .filter(name -> !plan.buckets().contains(name))
+                        .sorted()
+                        .toList();
+        if (!missing.isEmpty()) {
+            throw new OperatorException(
+                    "nothing was recovered, because no object of %s was found. Check --bucket, the disks and the key file"
+                            .formatted(String.join(", ", missing)));
+        }
+        target.begin(plan.buckets());
+        ParallelKeys.drain(plan.packs(), PACKS_IN_FLIGHT, pack -> restorePack(pack, target));
+        ParallelKeys.drain(
+                plan.objects(), PARALLELISM, object -> object.forEach(one -> restore(one, target)));
+        target.finish();
+        return new SalvageReport(
+                scanner.streamCount() + logged.unreadableCount(),
+                scanner.unlabelledCount() + logged.unreadableCount(),
+                scanner.incompleteCount(),
+                logged.inlineCount(),
+                plan.objectCount(),
+                versions.count(),
+                bytes.sum(),
+                failed.sum(),
+                logged.hasFailed());
+    }
 
-        List<FoundStream> streams = scanner.run();
-        try (LoggedObjects logged = LoggedObjects.read(backup, progress)) {
-            List<FoundVersion> small = logged.versions();
-            packed = scanner.packed();
-            List<FoundVersion> inPacks = packed.versions(logged.known()::isInline);
-            List<FoundVersion> others = new ArrayList<>(small);
-            others.addAll(inPacks);
-            FoundCopies copies =
-                    FoundCopies.of(
-                            logged.copies().stream()
-                                    .filter(one ->
-                                            !(one.body() instanceof ObjectBody.Packed entry)
-                                                    || !packed.copiesOf(entry).isEmpty())
-                                    .toList(),
-                            streams);
-            others.addAll(copies.versions());
-            List<FoundObject> objects =
-                    select(
-                            selection,
-                            withoutPurged(FoundObject.of(copies.otherStreams(), others), logged));
-            progress.accept(
-                    "found %,d objects in %,d streams, %,d pack entries and %,d bodies in the log"
-                            .formatted(
-                                    objects.size(), streams.size(), inPacks.size(), small.size()));
-            var buckets = new TreeSet<>(objects.stream().map(FoundObject::bucket).toList());
-            List<String> missing =
-                    selection.buckets().stream()
-                            .filter(name -> !buckets.contains(name))
-                            .sorted()
-                            .toList();
-            if (!missing.isEmpty()) {
-                throw new OperatorException(
-                        "nothing was recovered, because no object of %s was found. Check --bucket, the disks and the key file"
-                                .formatted(String.join(", ", missing)));
-            }
-            target.begin(buckets);
-            restore(objects, logged, target);
-            return new SalvageReport(
-                    scanner.streamCount() + logged.unreadableCount(),
-                    scanner.unlabelledCount() + logged.unreadableCount(),
-                    scanner.incompleteCount(),
-                    small.size(),
-                    objects.size(),
-                    versions.sum(),
-                    bytes.sum(),
-                    failed.sum(),
-                    logged.hasFailed());
+    private void restorePack(Collection<FoundVersion> pack, SalvageTarget target)
+            throws IOException {
+        // With forks, a pack has more versions than entries.
+        var batches = pack.stream().gather(Gatherers.windowFixed(PackShape.ENTRIES_MAX)).iterator();
+        while (batches.hasNext()) {
+            ParallelKeys.drain(
+                    withBytes(batches.next()),
+                    PARALLELISM / PACKS_IN_FLIGHT,
+                    one -> restore(one, target));
         }
     }
 
-    /** The shards of a purged version remain until its purge has completed. */
-    private static List<FoundObject> withoutPurged(List<FoundObject> found, LoggedObjects logged) {
-        List<FoundObject> objects = new ArrayList<>();
-        for (FoundObject object : found) {
-            List<FoundVersion> versions =
-                    object.versions().stream().filter(v -> !logged.known().isPurged(v)).toList();
-            if (!versions.isEmpty()) {
-                objects.add(new FoundObject(object.bucket(), object.key(), versions));
-            }
+    /**
+     * Reads a pack once, and returns its versions with inline bodies, which have the same
+     * ciphertext. Those of a damaged pack stay as they are: single entries or their copies may
+     * still be intact.
+     */
+    private Iterable<FoundVersion> withBytes(List<FoundVersion> members) throws IOException {
+        List<Packed> bodies = members.stream().map(one -> (Packed) one.body()).toList();
+        Optional<ChunkLocation> location = scanner.locate(bodies.getFirst().pack());
+        if (location.isEmpty()) {
+            return members;
         }
-        return objects;
-    }
-
-    private static List<FoundObject> select(Selection selection, List<FoundObject> objects) {
-        return objects.stream()
-                .filter(object ->
-                        selection.buckets().isEmpty()
-                                || selection.buckets().contains(object.bucket()))
-                .map(object -> selection.allVersions() ? object : object.newest())
-                .toList();
-    }
-
-    private void restore(List<FoundObject> objects, LoggedObjects logged, SalvageTarget target) {
-        try (ExecutorService workers =
-                Executors.newFixedThreadPool(PARALLELISM, Thread.ofVirtual().factory())) {
-            objects.forEach(object ->
-                    workers.execute(() ->
-                            object.versions()
-                                    .forEach(version -> restore(version, logged, target))));
+        try {
+            List<byte[]> read = path.packs().ciphertexts(location.get(), bodies);
+            return () ->
+                    IntStream.range(0, members.size())
+                            .mapToObj(i -> {
+                                Packed body = bodies.get(i);
+                                var inline =
+                                        new Inline(
+                                                body.key(),
+                                                Bytes.copyOf(read.get(i)),
+                                                body.lengthBytes());
+                                return members.get(i).withBody(inline);
+                            })
+                            .iterator();
+        } catch (IngestException _) {
+            return members;
         }
     }
 
-    private void restore(FoundVersion version, LoggedObjects logged, SalvageTarget target) {
+    private void restore(FoundVersion version, SalvageTarget target) {
         Path file = target.scratch().resolve("." + UUID.randomUUID() + ".part");
         try {
             switch (version.body()) {
                 case Streamed(List<StreamManifest> streams) -> write(version, streams, file);
-                case Packed body -> write(version, body, file);
+                case Packed _ -> writeEntry(version, file);
                 case Inline body ->
-                        Files.write(
-                                file,
-                                inlineBodies.with(key(version)).decrypt(logged.withBytes(body)));
+                        Files.write(file, inlineBodies.with(key(version)).decrypt(body));
             }
             target.store(version, file);
             versions.increment();
             bytes.add(version.sizeBytes());
+        } catch (ScratchException e) {
+            throw e;
         } catch (IOException | RuntimeException e) {
             failed.increment();
             progress.accept("not restored: " + version + ": " + e.getMessage());
@@ -210,9 +209,9 @@ public final class Salvage implements AutoCloseable {
     }
 
     /** Tries every copy of the entry, since a pack that was being deleted may be incomplete. */
-    private void write(FoundVersion version, Packed body, Path file) throws IOException {
+    private void writeEntry(FoundVersion version, Path file) throws IOException {
         IngestException failure = null;
-        for (Packed copy : packed.copiesOf(body)) {
+        for (Packed copy : found.entriesOf(version)) {
             PackedBodies bodies = path.packedBodies().with(key(version));
             try (FileChannel out =
                     FileChannel.open(
@@ -267,6 +266,7 @@ public final class Salvage implements AutoCloseable {
 
     @Override
     public void close() {
+        scratch.close();
         disks.close();
     }
 }

@@ -17,6 +17,9 @@ public interface SalvageTarget {
      */
     void store(FoundVersion version, Path file) throws IOException;
 
+    /** Makes all stored versions durable. */
+    default void finish() throws IOException {}
+
     /** Returns a directory for temporary files. */
     Path scratch();
 }

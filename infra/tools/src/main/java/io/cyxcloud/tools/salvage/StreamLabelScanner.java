@@ -20,15 +20,18 @@ import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.pack.PackStore;
 import io.cyxcloud.ingest.read.LabelReader.LabelledChunk;
 import io.cyxcloud.ingest.shards.DataPathLog;
+import io.cyxcloud.jobs.copy.ParallelKeys;
 import io.cyxcloud.placement.selection.core.StandardClass;
+import io.cyxcloud.runtime.process.ProgressLines;
+import io.cyxcloud.runtime.scratch.Scratch;
+import io.cyxcloud.runtime.scratch.ScratchCodec;
+import io.cyxcloud.runtime.scratch.ScratchTable;
 import io.cyxcloud.tools.salvage.core.FoundStream;
-import io.cyxcloud.tools.salvage.core.PackedVersions;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,8 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the label of every stream and the index of every pack on the disks. No shard records its
- * erasure code, so the scanner tries every code. Uses about 1 KiB of memory per object found. Not
- * thread-safe.
+ * erasure code, so the scanner tries every code. Thread-safe.
  */
 final class StreamLabelScanner {
     /**
@@ -55,22 +57,42 @@ final class StreamLabelScanner {
                             Stream.of(StorageClass.LOCAL))
                     .toList();
 
-    private final OfflineDisks disks;
-    private final DataPath path;
-    private final Map<StreamId, Reading> readings = new HashMap<>();
-    private final Consumer<String> progress;
-    private final List<FoundStream> found = new ArrayList<>();
-    private final PackedVersions packed = new PackedVersions();
-    private long streamCount;
-    private long unlabelledCount;
-    private long incompleteCount;
-    private boolean keyErrorReported;
+    private static final ScratchCodec<Reading> READING =
+            new ScratchCodec<>(
+                    (out, one) -> {
+                        out.writeInt(one.generation());
+                        out.writeByte(CODINGS.indexOf(one.storageClass()));
+                    },
+                    in -> new Reading(in.readInt(), CODINGS.get(in.readByte())));
 
-    StreamLabelScanner(OfflineDisks disks, KeyRing keys, Consumer<String> progress) {
+    /** Each thread may hold the index of a pack, of up to 16 MiB. */
+    private static final int PARALLELISM = 2;
+
+    private final OfflineDisks disks;
+    private final ChunkDirectory directory;
+    private final DataPath path;
+    private final ScratchTable<Reading> readings;
+    private final Consumer<String> progress;
+    private final Candidates found;
+    private final ProgressLines scanned;
+    private final LongAdder unlabelledCount = new LongAdder();
+    private final LongAdder incompleteCount = new LongAdder();
+    private final AtomicBoolean keyErrorReported = new AtomicBoolean();
+
+    StreamLabelScanner(
+            OfflineDisks disks,
+            KeyRing keys,
+            Scratch scratch,
+            Candidates found,
+            Consumer<String> progress) {
         this.disks = disks;
-        ChunkDirectory directory =
+        this.found = found;
+        this.readings = scratch.table(READING);
+        this.scanned = new ProgressLines(progress, "streams scanned");
+        this.directory =
                 disks.directory(stream ->
-                        readings.getOrDefault(stream, new Reading(0, StorageClass.STANDARD)));
+                        readings.find(stream.value())
+                                .orElse(new Reading(0, StorageClass.STANDARD)));
         this.path =
                 new DataPath(
                         IngestConfig.DEFAULT,
@@ -82,39 +104,46 @@ final class StreamLabelScanner {
         this.progress = progress;
     }
 
-    /** Scans all streams and returns the complete, labelled ones. */
-    List<FoundStream> run() throws IOException {
-        Optional<StreamId> stream = disks.nextStream(Optional.empty());
-        while (stream.isPresent()) {
-            if (!SystemBucket.owns(stream.get())) {
-                streamCount++;
-                inspect(stream.get());
-            }
-            stream = disks.nextStream(stream);
-        }
-        return List.copyOf(found);
+    /** Scans all streams, and adds the complete, labelled ones and the entries of packs. */
+    void run() throws IOException {
+        Iterable<Optional<StreamId>> streams =
+                () ->
+                        Stream.iterate(
+                                        disks.nextStream(Optional.empty()),
+                                        Optional::isPresent,
+                                        disks::nextStream)
+                                .iterator();
+        ParallelKeys.drain(
+                streams,
+                PARALLELISM,
+                stream -> {
+                    if (!SystemBucket.owns(stream.orElseThrow())) {
+                        scanned.increment();
+                        inspect(stream.orElseThrow());
+                    }
+                });
     }
 
-    /** Returns a data path that reads what {@link #run} found. It is thread-safe after that. */
+    /** Returns a data path that reads what {@link #run} found. */
     DataPath path() {
         return path;
     }
 
-    /** Returns the entries of the packs that {@link #run} found. */
-    PackedVersions packed() {
-        return packed;
+    /** Locates a pack that {@link #run} found, unless all its shards have proved corrupt since. */
+    Optional<ChunkLocation> locate(StreamId pack) {
+        return directory.locate(pack, 0, 1).stream().findFirst();
     }
 
     long streamCount() {
-        return streamCount;
+        return scanned.count();
     }
 
     long unlabelledCount() {
-        return unlabelledCount;
+        return unlabelledCount.sum();
     }
 
     long incompleteCount() {
-        return incompleteCount;
+        return incompleteCount.sum();
     }
 
     /** Uses the newest complete generation. Re-encoding writes the last chunk last. */
@@ -129,21 +158,21 @@ final class StreamLabelScanner {
                 LabelledChunk last = read(location);
                 if (last != null && last.last()) {
                     var manifest = last.label().manifest(stream, end, last.plainBytes());
-                    found.add(new FoundStream(manifest, last.label()));
+                    found.addStream(new FoundStream(manifest, last.label()));
                 } else if (last != null) {
                     isLabelled = true;
                     break;
                 } else if (end > 0 || !inspectPack(location)) {
                     continue;
                 }
-                readings.put(stream, reading);
+                readings.put(reading, stream.value());
                 return;
             }
         }
         if (isLabelled) {
-            incompleteCount++;
+            incompleteCount.increment();
         } else {
-            unlabelledCount++;
+            unlabelledCount.increment();
         }
     }
 
@@ -169,7 +198,7 @@ final class StreamLabelScanner {
                         location.shardSizeBytes() * location.scheme().dataShards(),
                         labels.size());
         for (ObjectBody.Packed body : PackStore.bodies(stream, labels, shape, 0)) {
-            packed.add(labels.get(body.index()), body);
+            found.addEntry(labels.get(body.index()), body);
         }
         return true;
     }
@@ -185,8 +214,7 @@ final class StreamLabelScanner {
     }
 
     private void report(StreamId stream, IngestException e) {
-        if (e.kind() != IngestException.Kind.UNREADABLE && !keyErrorReported) {
-            keyErrorReported = true;
+        if (e.kind() != IngestException.Kind.UNREADABLE && !keyErrorReported.getAndSet(true)) {
             progress.accept(
                     "cannot read stream "
                             + stream

@@ -32,6 +32,8 @@ import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.runtime.scratch.Scratch;
+import io.cyxcloud.tools.salvage.core.FoundVersion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -48,13 +50,13 @@ class LoggedObjectsTest {
     private static final BucketId BUCKET = new BucketId(new UUID(7, 7));
     private static final Bytes CIPHERTEXT = Bytes.copyOf(new byte[17]);
 
+    private final List<FoundVersion> versions = new ArrayList<>();
     private final List<String> lines = new ArrayList<>();
 
     @Test
     void anAbsentBackupIsNoFailure(@TempDir Path directory) throws IOException {
-        try (var logged = LoggedObjects.read(new DirectoryBackupStore(directory), lines::add)) {
-            assertThat(logged.hasFailed()).isFalse();
-        }
+        var logged = read(new DirectoryBackupStore(directory));
+        assertThat(logged.hasFailed()).isFalse();
         assertThat(lines.getLast()).contains("no backup");
     }
 
@@ -64,9 +66,8 @@ class LoggedObjectsTest {
         BackupStore files = new LogBackup(store, new LogId(0, "a")).files();
         assertThat(files.create("steps/" + StepManifest.manifestName(1), new byte[9])).isTrue();
 
-        try (var logged = LoggedObjects.read(store, lines::add)) {
-            assertThat(logged.hasFailed()).isTrue();
-        }
+        var logged = read(store);
+        assertThat(logged.hasFailed()).isTrue();
         assertThat(lines.getLast()).contains("cannot read", "inlineSizeMax", "copies", "Purged");
     }
 
@@ -74,19 +75,17 @@ class LoggedObjectsTest {
     void aDamagedStepIsAFailureButKeepsTheObjectsBeforeIt(@TempDir Path directory)
             throws IOException {
         BackupStore store = twoSteps(directory);
-        try (var logged = LoggedObjects.read(store, lines::add)) {
-            assertThat(keys(logged)).containsExactly("first", "second");
-            assertThat(logged.hasFailed()).isFalse();
-        }
+        var logged = read(store);
+        assertThat(keys()).containsExactly("first", "second");
+        assertThat(logged.hasFailed()).isFalse();
         store.delete(LAST_MANIFEST);
         assertThat(store.create(LAST_MANIFEST, new byte[9])).isTrue();
 
-        try (var logged = LoggedObjects.read(store, lines::add)) {
-            assertThat(keys(logged)).containsExactly("first");
-            Inline body = (Inline) logged.versions().getFirst().body();
-            assertThat(logged.withBytes(body).ciphertext()).isEqualTo(CIPHERTEXT);
-            assertThat(logged.hasFailed()).isTrue();
-        }
+        logged = read(store);
+        assertThat(keys()).containsExactly("first");
+        Inline body = (Inline) versions.getFirst().body();
+        assertThat(body.ciphertext()).isEqualTo(CIPHERTEXT);
+        assertThat(logged.hasFailed()).isTrue();
     }
 
     /** Such a step is not listed, so the steps before it look like a whole backup. */
@@ -101,15 +100,24 @@ class LoggedObjectsTest {
             disks.lose(stream, name.equals(LAST_MANIFEST) ? 5 : 4); // of 10+4
         }
 
-        try (var logged = LoggedObjects.read(disks.files(keys), lines::add)) {
-            assertThat(keys(logged)).containsExactly("first");
-            assertThat(logged.unreadableCount()).isOne();
-        }
+        var logged = read(disks.files(keys));
+        assertThat(keys()).containsExactly("first");
+        assertThat(logged.unreadableCount()).isOne();
         assertThat(lines.getLast()).contains("too few shards");
     }
 
-    private static List<String> keys(LoggedObjects logged) {
-        return logged.versions().stream().map(one -> one.origin().key()).toList();
+    private LoggedObjects read(BackupStore backup) {
+        try (Scratch scratch = new Scratch()) {
+            Candidates found = new Candidates(scratch);
+            LoggedObjects logged = LoggedObjects.read(backup, scratch, found, lines::add);
+            versions.clear();
+            found.forEachVersion(_ -> {}, one -> versions.add(one.version()));
+            return logged;
+        }
+    }
+
+    private List<String> keys() {
+        return versions.stream().map(one -> one.origin().key()).toList();
     }
 
     /** Returns a backup that has one inline object in each step. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.kafka.common.utils.Bytes;
 
 /** Reads an object partition's rows for tools that run without a cluster. Not thread-safe. */
@@ -131,18 +132,16 @@ public final class StoredVersions {
         return row.version().body() instanceof ObjectBody.Streamed body && body.isCopy();
     }
 
-    /** Returns the keys that have been purged. */
-    public List<PurgedKey> purgedKeys() {
-        List<PurgedKey> purged = new ArrayList<>();
+    /** Passes the keys that have been purged to the sink. */
+    public void forEachPurged(Consumer<PurgedKey> sink) {
         scan(
                 StoreKeys.table('X'),
                 (at, _) -> {
                     BucketId bucket = ObjectKeys.bucketOf(at);
                     String key = ObjectKeys.purgedKey(at);
                     long atMs = versions.history().purgedMs(bucket, key);
-                    purged.add(new PurgedKey(bucket, key, atMs, bodies(bucket, key)));
+                    sink.accept(new PurgedKey(bucket, key, atMs, bodies(bucket, key)));
                 });
-        return purged;
     }
 
     private List<ObjectBody> bodies(BucketId bucket, String key) {
