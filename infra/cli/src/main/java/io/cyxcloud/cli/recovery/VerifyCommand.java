@@ -60,11 +60,13 @@ public final class VerifyCommand implements Callable<Integer> {
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {});
                 ShardClient disks = context.shardClient(config)) {
             Metadata metadata = context.metadata(config);
-            Audit audit =
-                    new Audit(metadata, disks, context.cluster()::map, deep, report::progress);
-            Audit.Result result = bucket == null ? audit.all() : audit.of(row(metadata, bucket));
-            report.printResult(result);
-            return result.findings().isEmpty() && result.complete() ? 0 : EXIT_DIFFERENCES;
+            try (Audit audit =
+                    new Audit(metadata, disks, context.cluster()::map, deep, report::progress)) {
+                Audit.Result result =
+                        bucket == null ? audit.all() : audit.of(row(metadata, bucket));
+                report.printResult(result);
+                return result.findings().isEmpty() && result.complete() ? 0 : EXIT_DIFFERENCES;
+            }
         } catch (MetadataUnavailableException e) {
             throw new OperatorException("metadata is unavailable: " + e.getMessage(), e);
         }

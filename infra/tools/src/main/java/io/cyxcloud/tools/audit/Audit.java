@@ -11,6 +11,7 @@ import io.cyxcloud.placement.api.query.ListedVersion;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.query.PartPage;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.runtime.scratch.Scratch;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.tools.audit.core.Finding;
 import io.cyxcloud.tools.audit.core.StreamUse;
@@ -30,7 +31,7 @@ import java.util.stream.Stream;
  * <p>Objects, chunks and inventories are read in pages, with a bounded number of concurrent
  * streams, so memory use does not grow with the cluster. Blocking and not thread-safe.
  */
-public final class Audit {
+public final class Audit implements AutoCloseable {
     /** Long enough for an acknowledgement in flight to be logged and folded. */
     private static final Duration RECHECK_DELAY = Duration.ofSeconds(3);
 
@@ -55,6 +56,7 @@ public final class Audit {
         }
     }
 
+    private final Scratch scratch = new Scratch();
     private final Metadata metadata;
     private final BucketStreamScanner scanner;
     private final DiskShards disks;
@@ -79,7 +81,7 @@ public final class Audit {
         this.metadata = metadata;
         this.scanner = new BucketStreamScanner(metadata);
         this.disks = new DiskShards(client, map);
-        this.streams = new StreamAudit(metadata, disks, counts, deep);
+        this.streams = new StreamAudit(metadata, disks, counts, scratch, deep);
         this.inventories = new DiskAudit(metadata, disks, counts);
         this.progress = progress;
     }
@@ -99,6 +101,11 @@ public final class Audit {
     /** Audits the streams that one bucket references. */
     public Result of(BucketRow bucket) throws InterruptedException {
         return run(List.of(bucket).iterator(), List.of());
+    }
+
+    @Override
+    public void close() {
+        scratch.close();
     }
 
     private Result run(Iterator<BucketRow> buckets, List<DiskInfo> members)
@@ -167,6 +174,13 @@ public final class Audit {
         }
 
         @Override
+        public void packed(StreamUse use) {
+            if (!streams.isKnownIntact(use.stream())) {
+                workers.run(() -> streams.check(use, findings));
+            }
+        }
+
+        @Override
         public void version(BucketRow bucket, ListedVersion version) {
             workers.run(() ->
                     scanner.uses(bucket, version.key(), version.name())
@@ -205,6 +219,7 @@ public final class Audit {
         @Override
         public boolean isFull() {
             workers.rethrow();
+            workers.reportProgress();
             return findings.isFull();
         }
     }

@@ -66,7 +66,7 @@ final class AuditWorkerPool implements AutoCloseable {
         rethrow();
     }
 
-    private void reportProgress() {
+    void reportProgress() {
         if (System.nanoTime() - lastReportNs >= PROGRESS_INTERVAL.toNanos()) {
             lastReportNs = System.nanoTime();
             progress.run();

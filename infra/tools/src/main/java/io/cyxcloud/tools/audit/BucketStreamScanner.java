@@ -10,6 +10,8 @@ import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.ListedUpload;
 import io.cyxcloud.placement.api.query.ListedVersion;
+import io.cyxcloud.placement.api.query.MetadataResponse.StoredPageResponse;
+import io.cyxcloud.placement.api.query.PackMember;
 import io.cyxcloud.placement.api.query.PartPage;
 import io.cyxcloud.placement.api.query.UploadPage;
 import io.cyxcloud.placement.api.query.UploadsQuery;
@@ -33,6 +35,9 @@ final class BucketStreamScanner {
 
     /** Receives the listed versions and uploads. */
     interface Visitor {
+        /** Receives a version that needs nothing but a pack. */
+        void packed(StreamUse use);
+
         void version(BucketRow bucket, ListedVersion version);
 
         void upload(BucketRow bucket, ListedUpload upload);
@@ -49,19 +54,8 @@ final class BucketStreamScanner {
 
     void scan(BucketRow bucket, Visitor visitor) {
         BucketId id = bucket.bucket();
-        String key = "";
-        @Nullable VersionName version = null;
-        while (!visitor.isFull()) {
-            VersionPage page =
-                    metadata.versions(new VersionsQuery(id, "", "", key, version, PAGE_SIZE));
-            page.entries().stream()
-                    .filter(entry -> !entry.deleteMarker())
-                    .forEach(entry -> visitor.version(bucket, entry));
-            if (!page.truncated()) {
-                break;
-            }
-            key = page.nextKeyMarker();
-            version = page.nextVersionMarker();
+        for (int partition = 0; partition < metadata.objectPartitions(); partition++) {
+            scanVersions(bucket, partition, visitor);
         }
         String uploadKey = "";
         @Nullable UploadId upload = null;
@@ -75,6 +69,24 @@ final class BucketStreamScanner {
             uploadKey = page.nextKeyMarker();
             upload = page.nextUploadIdMarker();
         }
+    }
+
+    private void scanVersions(BucketRow bucket, int partition, Visitor visitor) {
+        BucketId id = bucket.bucket();
+        VersionPage page = VersionPage.EMPTY;
+        do {
+            var query =
+                    new VersionsQuery(
+                            id, "", "", page.nextKeyMarker(), page.nextVersionMarker(), PAGE_SIZE);
+            StoredPageResponse stored = metadata.storedVersions(partition, query);
+            for (PackMember one : stored.packed()) {
+                visitor.packed(
+                        new StreamUse.OfVersion(
+                                bucket.name(), id, one.key(), one.version(), one.pack(), 1, true));
+            }
+            page = stored.others();
+            page.entries().forEach(entry -> visitor.version(bucket, entry));
+        } while (page.truncated() && !visitor.isFull());
     }
 
     /**

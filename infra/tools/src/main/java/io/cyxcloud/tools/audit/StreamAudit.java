@@ -10,6 +10,9 @@ import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.runtime.scratch.Scratch;
+import io.cyxcloud.runtime.scratch.ScratchCodec;
+import io.cyxcloud.runtime.scratch.ScratchTable;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardRange;
@@ -34,14 +37,17 @@ import java.util.concurrent.FutureTask;
  */
 final class StreamAudit {
     private static final int CHUNKS_PER_PAGE = 200;
-    private static final int PACKS_MAX = 100_000;
+    private static final int PACKS_MAX = 10_000;
 
     private final Metadata metadata;
     private final DiskShards disks;
     private final AuditCounts counts;
     private final boolean deep;
 
-    /** Guarded by itself. A pack that was evicted is only checked again. */
+    /** Keys are in no relation to packs, so a cache that lacks some would rarely hit. */
+    private final ScratchTable<Boolean> intactPacks;
+
+    /** Guarded by itself. A pack with findings that was evicted is only checked again. */
     private final Map<StreamId, FutureTask<List<Finding>>> packs = BoundedMaps.lru(PACKS_MAX);
 
     /**
@@ -49,11 +55,21 @@ final class StreamAudit {
      *
      * @param deep whether disks read and verify every byte
      */
-    StreamAudit(Metadata metadata, DiskShards disks, AuditCounts counts, boolean deep) {
+    StreamAudit(
+            Metadata metadata,
+            DiskShards disks,
+            AuditCounts counts,
+            Scratch scratch,
+            boolean deep) {
+        this.intactPacks = scratch.table(ScratchCodec.FLAG);
         this.metadata = metadata;
         this.disks = disks;
         this.counts = counts;
         this.deep = deep;
+    }
+
+    boolean isKnownIntact(StreamId pack) {
+        return intactPacks.hasKey(pack.value());
     }
 
     /** Checks a stream. A pack is checked once, and its findings apply to each of its members. */
@@ -64,15 +80,7 @@ final class StreamAudit {
         }
         FutureTask<List<Finding>> task;
         synchronized (packs) {
-            task =
-                    packs.computeIfAbsent(
-                            use.stream(),
-                            _ ->
-                                    new FutureTask<>(() -> {
-                                        Findings ofPack = Findings.perUse();
-                                        checkStream(use, ofPack);
-                                        return ofPack.all();
-                                    }));
+            task = packs.computeIfAbsent(use.stream(), _ -> new FutureTask<>(() -> checkPack(use)));
         }
         task.run(); // Only the first call has an effect.
         try {
@@ -87,6 +95,17 @@ final class StreamAudit {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("the audit was interrupted", e);
         }
+    }
+
+    private List<Finding> checkPack(StreamUse use) {
+        Findings ofPack = Findings.perUse();
+        if (!isKnownIntact(use.stream())) {
+            checkStream(use, ofPack);
+        }
+        if (ofPack.count() == 0) {
+            intactPacks.put(true, use.stream().value());
+        }
+        return ofPack.all();
     }
 
     private void checkStream(StreamUse use, Findings findings) {

@@ -2,13 +2,22 @@ package io.cyxcloud.tools.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.chunk.ChunkHealth;
+import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.SystemBucket;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.StoredPageResponse;
+import io.cyxcloud.placement.api.query.PackMember;
 import io.cyxcloud.placement.api.query.UploadPage;
 import io.cyxcloud.placement.api.query.VersionPage;
 import io.cyxcloud.placement.api.query.VersionsQuery;
@@ -17,6 +26,7 @@ import io.cyxcloud.placement.api.row.BucketState;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +41,13 @@ class AuditPagingTest {
 
     private final TreeMap<String, BucketRow> buckets = new TreeMap<>();
     private final Set<BucketId> listed = new HashSet<>();
+    private final List<PackMember> members = new ArrayList<>();
+    private final Metadata metadata =
+            (Metadata)
+                    Proxy.newProxyInstance(
+                            Metadata.class.getClassLoader(),
+                            new Class<?>[] {Metadata.class},
+                            this::invokeMetadata);
 
     @Test
     @SuppressWarnings("NullAway") // empty buckets and no disks: the shard client is never used
@@ -48,12 +65,6 @@ class AuditPagingTest {
                             new BucketState.BucketActive(),
                             new CommandId(id)));
         }
-        Metadata metadata =
-                (Metadata)
-                        Proxy.newProxyInstance(
-                                Metadata.class.getClassLoader(),
-                                new Class<?>[] {Metadata.class},
-                                this::invokeMetadata);
         assertThat(
                         new Audit(metadata, null, () -> ClusterMap.EMPTY, false, _ -> {})
                                 .all()
@@ -63,6 +74,23 @@ class AuditPagingTest {
                 .as("each with its retained objects")
                 .hasSize(2 * (BUCKET_COUNT + 1))
                 .contains(SystemBucket.ID);
+    }
+
+    /** The metadata fails any query about a single object. */
+    @Test
+    @SuppressWarnings("NullAway") // the chunks name no disks
+    void eachPackIsCheckedOnceEvenIfThereAreMoreThanTheCacheHolds() throws InterruptedException {
+        var version = new ExactVersion(0, new VersionId(new UUID(0, 0)));
+        for (int i = 0; i < 11_000; i++) {
+            members.add(
+                    new PackMember(new StreamId(new UUID(0, i)), SystemBucket.ID, "k", version));
+        }
+        try (Audit audit = new Audit(metadata, null, () -> ClusterMap.EMPTY, false, _ -> {})) {
+            Audit.Result result = audit.all();
+
+            assertThat(result.findings()).isEmpty();
+            assertThat(result.chunks()).isEqualTo(members.size());
+        }
     }
 
     private Object invokeMetadata(Object proxy, Method method, Object[] arguments)
@@ -77,10 +105,25 @@ class AuditPagingTest {
                         BUCKET_COUNT);
             }
             case "resolve" -> Optional.ofNullable(buckets.get((String) arguments[0]));
-            case "versions" -> {
-                listed.add(((VersionsQuery) arguments[0]).bucket());
-                yield VersionPage.EMPTY;
+            case "objectPartitions" -> 2;
+            case "storedVersions" -> {
+                VersionsQuery query = (VersionsQuery) arguments[1];
+                listed.add(query.bucket());
+                boolean isFirst = query.keyMarker().isEmpty() && !members.isEmpty();
+                yield new StoredPageResponse(
+                        isFirst ? List.of() : members,
+                        new VersionPage(List.of(), List.of(), isFirst, "k", null));
             }
+            case "chunks" ->
+                    List.of(
+                            new ChunkLocation(
+                                    new ChunkId((StreamId) arguments[0], 0),
+                                    "STANDARD",
+                                    RedundancyScheme.RS_10_4,
+                                    10,
+                                    1,
+                                    List.of(),
+                                    new ChunkHealth(List.of(), 14)));
             case "uploads" -> new UploadPage(List.of(), List.of(), false, "", null);
             default -> InvocationHandler.invokeDefault(proxy, method, arguments);
         };

@@ -37,6 +37,7 @@ import io.cyxcloud.placement.api.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.JobsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.KeyUsesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.PacksResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.StoredPageResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
 import io.cyxcloud.placement.api.query.ObjectPage;
@@ -243,6 +244,9 @@ public interface Metadata extends AutoCloseable {
 
     /** Returns a page of the bucket's versions, merged from all partitions. */
     VersionPage versions(VersionsQuery query);
+
+    /** Returns a page of one partition's versions that have shards. A deleted bucket has none. */
+    StoredPageResponse storedVersions(int partition, VersionsQuery query);
 
     /** Returns a page of the bucket's objects, merged from all partitions. */
     ObjectPage list(ListQuery query);

@@ -65,6 +65,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.ListDeleted;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListPurges;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListStoredVersions;
 import io.cyxcloud.placement.api.query.MetadataResponse.AnnotationsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
@@ -87,6 +88,7 @@ import io.cyxcloud.placement.api.query.MetadataResponse.ObjectResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.PacksResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.PartsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.SettingResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.StoredPageResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredSizeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
@@ -646,6 +648,12 @@ public final class RoutedMetadata implements Metadata {
     public StoredVersionsResponse dueTransitions(int partition, long nowMs, Bytes after) {
         var query = new FindDueTransitions(partition, nowMs, after);
         return client.query(query, StoredVersionsResponse.class, Deadline.in(deadline));
+    }
+
+    @Override
+    public StoredPageResponse storedVersions(int partition, VersionsQuery query) {
+        var list = new ListStoredVersions(partition, query);
+        return client.query(list, StoredPageResponse.class, Deadline.in(deadline));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.Lifecycle;
+import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CopyLease;
@@ -10,6 +11,7 @@ import io.cyxcloud.events.value.FoldSettings;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.query.DeletedVersion;
 import io.cyxcloud.placement.api.query.Expiry;
 import io.cyxcloud.placement.api.query.ListQuery;
@@ -139,6 +141,21 @@ public final class ObjectView implements PartitionView {
                     found instanceof ObjectRow row && row.version().body() instanceof Streamed
                             ? CopyLease.startingAt(ClockTable.read(rows).timeMs(), readHorizonMs())
                             : null);
+        });
+    }
+
+    /** Returns the body of a version that exists and has no annotations, or else null. */
+    public @Nullable ObjectBody onlyBody(BucketId bucket, String key, ExactVersion name) {
+        return open.readAtomically(() -> {
+            CloneTables.Located at =
+                    tables.versions().find(bucket, key, name) instanceof ObjectRow own
+                            ? new CloneTables.Located(own, bucket, name)
+                            : tables.clones().inherited(bucket, key);
+            if (at == null || !at.row().hasName(name)) {
+                return null;
+            }
+            var total = ObjectKeys.annotationTotal(at.bucket(), key, at.stored().id());
+            return rows.findBytes(total) == null ? at.row().version().body() : null;
         });
     }
 

@@ -1,14 +1,18 @@
 package io.cyxcloud.placement.query;
 
+import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.placement.api.query.ListedVersion;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindParts;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListStoredVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListUploads;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListVersions;
 import io.cyxcloud.placement.api.query.MetadataResponse;
@@ -18,12 +22,16 @@ import io.cyxcloud.placement.api.query.MetadataResponse.ObjectPageResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.OutOfHistoryResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.PartsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.StoredPageResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.UploadPageResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.VersionPageResponse;
+import io.cyxcloud.placement.api.query.PackMember;
+import io.cyxcloud.placement.api.query.VersionPage;
 import io.cyxcloud.placement.api.row.MarkerRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.listing.core.ListingPages;
 import io.cyxcloud.placement.object.ObjectView;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -132,6 +140,23 @@ final class ObjectResponses {
         return new VersionPageResponse(
                 ListingPages.versionPage(view.versions(list.query())),
                 recheck(view, list.query().bucket(), fence));
+    }
+
+    static MetadataResponse stored(ObjectView view, ListStoredVersions list) {
+        BucketId bucket = list.query().bucket();
+        VersionPage page = ListingPages.versionPage(view.versions(list.query()));
+        List<PackMember> packed = new ArrayList<>();
+        List<ListedVersion> others = new ArrayList<>();
+        for (ListedVersion one : page.entries()) {
+            var name = new ExactVersion(one.sequence(), one.id());
+            ObjectBody body = view.onlyBody(bucket, one.key(), name);
+            if (body instanceof ObjectBody.Packed entry) {
+                packed.add(new PackMember(entry.pack(), bucket, one.key(), name));
+            } else if (!one.deleteMarker() && !(body instanceof ObjectBody.Inline)) {
+                others.add(one);
+            }
+        }
+        return new StoredPageResponse(packed, page.withEntries(others));
     }
 
     static MetadataResponse objects(ObjectView view, ListObjects list) {

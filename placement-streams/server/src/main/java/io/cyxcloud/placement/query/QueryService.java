@@ -52,6 +52,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.ListDeleted;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListPurges;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListStoredVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListUploads;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.ReencodingQuery;
@@ -215,6 +216,7 @@ public final class QueryService implements MetadataRoute {
                         FindUnreplicated _,
                         FindParts _,
                         FindKeyUses _,
+                        ListStoredVersions _,
                         FindHeldShards _,
                         RelocationQuery _,
                         ReencodingQuery _,
@@ -413,6 +415,7 @@ public final class QueryService implements MetadataRoute {
                             : logTimeNotReached(list.timeMs());
             case ListVersions list -> ObjectResponses.versions(view, list);
             case ListObjects list -> ObjectResponses.objects(view, list);
+            case ListStoredVersions list -> ObjectResponses.stored(view, list);
             case FindKeyUses find -> view.keyUses(find);
             case FindParts find -> ObjectResponses.parts(view, find);
             case ListUploads list -> ObjectResponses.uploads(view, list);

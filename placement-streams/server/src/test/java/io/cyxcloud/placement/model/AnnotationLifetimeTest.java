@@ -44,9 +44,12 @@ import io.cyxcloud.placement.api.query.KeyUse;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.PackMember;
 import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.query.StoredVersion;
+import io.cyxcloud.placement.api.query.VersionPage;
+import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.api.row.AnnotationRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.clone.Clones;
@@ -78,6 +81,41 @@ final class AnnotationLifetimeTest {
     AnnotationLifetimeTest(@TempDir Path directory) {
         at = new PackFixture(directory);
         at.put("k", at.streamed(), 0);
+    }
+
+    @Test
+    void anAuditMustLookUpOnlyVersionsWithStreamsOrAnnotations() {
+        at.put("inline", at.inline(), 0);
+        at.put("streamed", at.streamed(), 0);
+        StreamId pack = at.putPack("k", "p", "q");
+        annotate("a", at.streamed());
+        List<PackMember> packed = new ArrayList<>();
+        List<String> others = new ArrayList<>();
+        for (int partition = 0; partition < PackFixture.OBJECT_PARTITIONS; partition++) {
+            VersionPage page = VersionPage.EMPTY;
+            do {
+                var query =
+                        new VersionsQuery(
+                                at.bucket,
+                                "",
+                                "",
+                                page.nextKeyMarker(),
+                                page.nextVersionMarker(),
+                                1);
+                var stored = at.metadata.storedVersions(partition, query);
+                packed.addAll(stored.packed());
+                page = stored.others();
+                page.entries().forEach(one -> others.add(one.key()));
+            } while (page.truncated());
+        }
+
+        assertThat(others).containsExactlyInAnyOrder("k", "streamed");
+        assertThat(packed)
+                .allMatch(one -> one.pack().equals(pack))
+                .allMatch(
+                        one -> at.metadata.find(at.bucket, one.key(), one.version()).row() != null)
+                .extracting(PackMember::key)
+                .containsExactlyInAnyOrder("p", "q");
     }
 
     @Test

@@ -294,6 +294,9 @@ public sealed interface MetadataQuery {
         }
     }
 
+    /** Requests one page of the partition's object versions that have shards. */
+    record ListStoredVersions(int partition, VersionsQuery query) implements ObjectTableQuery {}
+
     /** Requests one page of the partition's multipart uploads. */
     record ListUploads(int partition, UploadsQuery query) implements ObjectTableQuery {}
 

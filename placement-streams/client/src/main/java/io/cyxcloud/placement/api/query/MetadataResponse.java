@@ -364,6 +364,20 @@ public sealed interface MetadataResponse {
     }
 
     /**
+     * One page of the versions that have shards. It may be empty although it is truncated.
+     *
+     * @param packed the versions that need only one pack
+     * @param others the versions that may have streams or annotations, and the markers of the next
+     *     page
+     */
+    record StoredPageResponse(List<PackMember> packed, VersionPage others)
+            implements MetadataResponse {
+        public StoredPageResponse {
+            packed = List.copyOf(packed);
+        }
+    }
+
+    /**
      * A page of snapshots and forks.
      *
      * @param clones the clones, by source and then oldest first

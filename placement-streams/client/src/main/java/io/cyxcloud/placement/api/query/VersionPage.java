@@ -25,4 +25,8 @@ public record VersionPage(
         entries = List.copyOf(entries);
         commonPrefixes = List.copyOf(commonPrefixes);
     }
+
+    public VersionPage withEntries(List<ListedVersion> some) {
+        return new VersionPage(some, commonPrefixes, truncated, nextKeyMarker, nextVersionMarker);
+    }
 }

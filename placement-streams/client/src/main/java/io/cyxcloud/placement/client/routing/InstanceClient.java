@@ -43,6 +43,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.ListDeleted;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListPurges;
+import io.cyxcloud.placement.api.query.MetadataQuery.ListStoredVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListUploads;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.ReencodingQuery;
@@ -155,6 +156,7 @@ final class InstanceClient implements AutoCloseable {
                     FindDeletedBuckets _,
                     FindUnreplicated _,
                     FindKeyUses _,
+                    ListStoredVersions _,
                     FindBuckets _,
                     FindJobs _,
                     FindUsers _,
