@@ -1,7 +1,8 @@
 package io.cyxcloud.events.file;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -13,6 +14,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -64,9 +66,15 @@ public final class DurableFiles {
     /** Creates or atomically replaces a file with UTF-8 text. Its directory must exist. */
     public static void replace(Path file, String text, FileAttribute<?>... attributes)
             throws IOException {
+        replace(file, Stream.of(text), attributes);
+    }
+
+    /** Does the same with a text in pieces, which need not fit into memory. */
+    public static void replace(Path file, Stream<String> text, FileAttribute<?>... attributes)
+            throws IOException {
         Path temporary = temporarySibling(file);
         try {
-            write(temporary, text.getBytes(StandardCharsets.UTF_8), attributes);
+            write(temporary, text.map(piece -> piece.getBytes(StandardCharsets.UTF_8)), attributes);
             move(temporary, file);
         } finally {
             Files.deleteIfExists(temporary);
@@ -84,7 +92,7 @@ public final class DurableFiles {
         Path temporary = temporarySibling(file);
         boolean created = true;
         try {
-            write(temporary, content, attributes);
+            write(temporary, Stream.of(content), attributes);
             sync(temporary);
             Files.createLink(file, temporary); // unlike a rename, a link never replaces a file
         } catch (FileAlreadyExistsException e) {
@@ -139,17 +147,18 @@ public final class DurableFiles {
         return file.resolveSibling("." + UUID.randomUUID() + ".part");
     }
 
-    private static void write(Path file, byte[] content, FileAttribute<?>... attributes)
+    private static void write(Path file, Stream<byte[]> content, FileAttribute<?>... attributes)
             throws IOException {
         try (FileChannel channel =
                 FileChannel.open(
                         file,
                         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                         attributes)) {
-            ByteBuffer remaining = ByteBuffer.wrap(content);
-            while (remaining.hasRemaining()) {
-                channel.write(remaining);
+            var out = new BufferedOutputStream(Channels.newOutputStream(channel));
+            for (Iterator<byte[]> pieces = content.iterator(); pieces.hasNext(); ) {
+                out.write(pieces.next());
             }
+            out.flush();
         }
     }
 }

@@ -39,6 +39,11 @@ public final class Terminal {
                 spec.commandLine().getErr(), console().isPresent(), fileCount, byteCount);
     }
 
+    /** Prints a line in place of any progress bar, if there is a terminal. */
+    static void noteProgress(String line) {
+        console().ifPresent(terminal -> terminal.printf("\r\033[K%s%n", line));
+    }
+
     /** Prints a line to stdout at once. */
     public static void print(CommandSpec spec, Object line) {
         spec.commandLine().getOut().println(line);

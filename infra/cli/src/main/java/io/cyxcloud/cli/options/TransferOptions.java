@@ -46,12 +46,14 @@ public final class TransferOptions {
                         sourceOptions.isGiven()
                                 ? EndpointOptions.open(sourceOptions.connection())
                                 : null;
-                S3Endpoint target = options.open()) {
-            return action.run(
-                    new Transfers(
-                            source == null ? target : source,
-                            target,
-                            new CopySettings(storageClass, !noTags)));
+                S3Endpoint target = options.open();
+                Transfers transfers =
+                        new Transfers(
+                                source == null ? target : source,
+                                target,
+                                new CopySettings(storageClass, !noTags),
+                                Terminal::noteProgress)) {
+            return action.run(transfers);
         }
     }
 }

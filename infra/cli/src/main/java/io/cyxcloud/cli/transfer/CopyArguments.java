@@ -13,6 +13,7 @@ import io.cyxcloud.tools.transfer.Transfers;
 import io.cyxcloud.tools.transfer.core.TransferItem;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
 import picocli.CommandLine.Mixin;
@@ -76,10 +77,8 @@ final class CopyArguments {
             TransferLocation source,
             TransferLocation target)
             throws IOException {
-        List<TransferItem> items =
-                recursive
-                        ? List.copyOf(transfers.list(source, target).values())
-                        : List.of(transfers.find(source));
+        Collection<TransferItem> items =
+                recursive ? transfers.list(source, target) : List.of(transfers.find(source));
         if (items.isEmpty()) {
             throw new OperatorException("no files or objects found under " + source);
         }
@@ -91,11 +90,11 @@ final class CopyArguments {
             if (fate != Source.KEPT && recursive) {
                 moves.move(source, into, items, progress);
             } else if (fate != Source.KEPT) {
-                moves.move(source, into, items.getFirst(), progress);
+                moves.move(source, into, items.iterator().next(), progress);
             } else if (recursive) {
                 transfers.copy(source, into, items, progress);
             } else {
-                transfers.copy(source, into, items.getFirst(), progress);
+                transfers.copy(source, into, items.iterator().next(), progress);
             }
             return progress.outcome();
         }

@@ -15,9 +15,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
+import java.util.Collection;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -87,20 +86,15 @@ public final class MirrorCommand implements Callable<Integer> {
         Mirror mirror =
                 new Mirror(transfers, source, target, cacheDirectory(), Instant.now(), verify);
         MirrorPlan plan = delete ? mirror.plan() : mirror.plan().withoutSurplus();
-        List<TransferItem> surplus = plan.surplus();
+        Collection<TransferItem> surplus = plan.surplus();
         if (!surplus.isEmpty() && plan.copies().isEmpty() && plan.sameCount() == 0) {
             throw new OperatorException(
                     "%s is empty; refusing to delete everything in %s".formatted(source, target));
         }
         if (dryRun) {
             save(mirror);
-            show(
-                    Stream.concat(
-                                    plan.copies().stream()
-                                            .map(item -> new Change("copy", item.label())),
-                                    surplus.stream()
-                                            .map(item -> new Change("delete", item.label())))
-                            .toList());
+            show("copy", plan.copies());
+            show("delete", surplus);
             return 0;
         }
         boolean isComplete;
@@ -151,12 +145,13 @@ public final class MirrorCommand implements Callable<Integer> {
     /** A planned change to a file or object. */
     private record Change(String action, String name) {}
 
-    private void show(List<Change> changes) {
+    private void show(String action, Collection<TransferItem> items) {
         PrintWriter out = spec.commandLine().getOut();
-        if (json) {
-            out.print(EventJson.lines(changes));
-        } else {
-            changes.forEach(change -> out.println(change.action() + " " + change.name()));
+        for (TransferItem item : items) {
+            out.println(
+                    json
+                            ? EventJson.render(new Change(action, item.label()))
+                            : action + " " + item.label());
         }
         out.flush();
     }

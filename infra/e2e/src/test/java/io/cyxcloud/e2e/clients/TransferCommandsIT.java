@@ -274,7 +274,7 @@ class TransferCommandsIT {
                         endpoint(URI.create("http://127.0.0.1:" + plain.getAddress().getPort()));
                 TransferProgress progress =
                         new TransferProgress(new PrintWriter(new StringWriter()), false, 1, 0)) {
-            Transfers transfers = new Transfers(from, to, new CopySettings(null, true));
+            Transfers transfers = new Transfers(from, to, new CopySettings(null, true), _ -> {});
             Moves moves = new Moves(transfers, false);
             TransferLocation.Remote object = TransferLocation.remote(source);
             assertThatThrownBy(() ->

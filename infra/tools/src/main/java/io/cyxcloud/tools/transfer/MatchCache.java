@@ -5,15 +5,17 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.jobs.copy.ContentMatch;
+import io.cyxcloud.runtime.scratch.Scratch;
+import io.cyxcloud.runtime.scratch.ScratchCodec;
+import io.cyxcloud.runtime.scratch.ScratchTable;
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -29,29 +31,29 @@ final class MatchCache {
 
     private final Path directory;
     private final Path file;
-    private final Set<String> digests;
+    private final ScratchTable<Boolean> digests;
 
     /** Reads the file of a mirror, which any text identifies. */
-    MatchCache(Path directory, String mirror) {
+    MatchCache(Path directory, String mirror, Scratch scratch) {
         this.directory = directory;
         this.file = directory.resolve(digest(mirror));
-        this.digests = read(file);
-    }
-
-    private static Set<String> read(Path file) {
-        try {
-            return Set.copyOf(Files.readAllLines(file, ISO_8859_1));
+        this.digests = scratch.table(ScratchCodec.FLAG);
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+            byte[] line = new byte[DIGEST_DIGITS + 1];
+            while (in.readNBytes(line, 0, line.length) == line.length) {
+                digests.put(true, new String(line, 0, DIGEST_DIGITS, ISO_8859_1));
+            }
         } catch (IOException _) {
-            return Set.of();
+            // The other items are compared.
         }
     }
 
     boolean contains(String name, ContentMatch match) {
-        return digests.contains(digest(name + "\0" + match));
+        return digests.hasKey(digest(name + "\0" + match));
     }
 
-    /** Replaces the file with the given matches by name. */
-    void write(Stream<Map.Entry<String, ContentMatch>> matches, Instant now) throws IOException {
+    /** Replaces the file with the given matches. */
+    void write(Stream<NamedMatch> matches, Instant now) throws IOException {
         DurableFiles.createDirectories(
                 directory,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -66,8 +68,7 @@ final class MatchCache {
         }
         DurableFiles.replace(
                 file,
-                matches.map(one -> digest(one.getKey() + "\0" + one.getValue()) + "\n")
-                        .collect(Collectors.joining()),
+                matches.map(one -> digest(one.name() + "\0" + one.match()) + "\n"),
                 DurableFiles.OWNER_ONLY);
     }
 

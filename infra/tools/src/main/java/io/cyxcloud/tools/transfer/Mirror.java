@@ -6,6 +6,9 @@ import io.cyxcloud.jobs.copy.FileStamp;
 import io.cyxcloud.jobs.copy.ListedContent;
 import io.cyxcloud.jobs.copy.ParallelKeys;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.ProgressLines;
+import io.cyxcloud.runtime.scratch.ScratchCodec;
+import io.cyxcloud.runtime.scratch.ScratchTable;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.core.MirrorPlan;
@@ -18,13 +21,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +46,7 @@ public final class Mirror {
     private final Instant start;
     private final boolean verifies;
     private final MatchCache cache;
-    private final Map<String, ContentMatch> matches = new ConcurrentHashMap<>();
+    private final ScratchTable<NamedMatch> matches;
 
     /**
      * Prepares a run. At least one location must be in a bucket.
@@ -71,7 +69,9 @@ public final class Mirror {
         this.cache =
                 new MatchCache(
                         cacheDirectory,
-                        identity(source) + "\0" + identity(target) + "\0" + transfers.copiesTags());
+                        identity(source) + "\0" + identity(target) + "\0" + transfers.copiesTags(),
+                        transfers.scratch());
+        this.matches = transfers.scratch().table(NamedMatch.CODEC);
     }
 
     /** Leaves out the endpoint, because {@code --direct} has another one in each run. */
@@ -88,22 +88,37 @@ public final class Mirror {
      * @throws OperatorException if one lies inside the other
      */
     public MirrorPlan plan() throws IOException {
-        SortedMap<String, TransferItem> wanted = transfers.list(source, target);
-        SortedMap<String, TransferItem> present = TransferListing.of(target, transfers.target());
-        // A prefix that has only its own marker counts as empty.
-        wanted.values().removeIf(item -> item.name().isEmpty() && item.sizeBytes() == 0);
-        present.keySet().removeIf(name -> name.isEmpty() || !Transfers.canHold(source, name));
-        ParallelKeys.forEach(
-                wanted.values(),
+        ScratchTable<TransferItem> wanted = transfers.list(source, target);
+        ScratchTable<TransferItem> present =
+                transfers.list(
+                        target,
+                        transfers.target(),
+                        item -> !item.name().isEmpty() && Transfers.canHold(source, item.name()));
+        ScratchTable<TransferItem> copies = newItems();
+        ProgressLines compared = transfers.counter("compared");
+        ParallelKeys.drain(
+                wanted,
                 Transfers.PARALLELISM,
                 item -> {
-                    TransferItem copy = present.get(item.name());
-                    ContentMatch match = copy == null ? null : compare(item, copy);
-                    if (match != null) {
-                        matches.put(item.name(), match);
+                    String name = item.name();
+                    if (name.isEmpty() && item.sizeBytes() == 0) {
+                        return; // A prefix that has only its own marker counts as empty.
                     }
+                    present.find(name)
+                            .map(copy -> compare(item, copy))
+                            .ifPresentOrElse(
+                                    match -> matches.put(new NamedMatch(name, match), name),
+                                    () -> copies.put(item, name));
+                    compared.increment();
                 });
-        MirrorPlan plan = MirrorPlan.of(wanted, present, matches.keySet(), this::isAbandoned);
+        ScratchTable<TransferItem> surplus = newItems();
+        ScratchTable<TransferItem> abandoned = newItems();
+        for (TransferItem item : present) {
+            if (!wanted.hasKey(item.name())) {
+                (isAbandoned(item) ? abandoned : surplus).put(item, item.name());
+            }
+        }
+        MirrorPlan plan = new MirrorPlan(copies, surplus, abandoned, matches.size());
         if (source instanceof Remote from) {
             // Whatever lands below the source would be a source in the next run.
             transfers.requireNoOverlap(
@@ -112,6 +127,10 @@ public final class Mirror {
                     from::encloses);
         }
         return plan;
+    }
+
+    private ScratchTable<TransferItem> newItems() {
+        return transfers.scratch().table(TransferListing.ITEM);
     }
 
     private boolean isAbandoned(TransferItem item) {
@@ -198,8 +217,8 @@ public final class Mirror {
         } catch (IOException _) {
             // The caller saves again afterwards, and reports the failure.
         }
-        List<TransferItem> copies = plan.copies();
-        List<TransferItem> remaining = plan.surplus();
+        Collection<TransferItem> copies = plan.copies();
+        Collection<TransferItem> remaining = plan.surplus();
         if (target instanceof Local(Path root)) {
             // Downloads follow links, so unlike the surplus these are deleted behind links too.
             for (TransferItem item : plan.abandoned()) {
@@ -207,8 +226,8 @@ public final class Mirror {
             }
             remaining = makeWay(copies, plan.surplus());
         }
-        Map<String, ContentMatch> copied = transfers.copy(source, target, copies, progress);
-        matches.putAll(copied);
+        Collection<NamedMatch> copied = transfers.copyAll(source, target, copies, progress);
+        copied.forEach(one -> matches.put(one, one.name()));
         if (copied.size() < copies.size()) {
             return false;
         }
@@ -218,18 +237,23 @@ public final class Mirror {
     }
 
     /** Lets a file take the name of a directory, and the reverse. Returns the other surplus. */
-    private List<TransferItem> makeWay(List<TransferItem> copies, List<TransferItem> surplus)
-            throws IOException {
-        Set<String> files = copies.stream().map(TransferItem::name).collect(Collectors.toSet());
-        Set<String> directories =
-                copies.stream()
-                        .flatMap(item -> item.parents().stream())
-                        .collect(Collectors.toSet());
-        Predicate<TransferItem> isInTheWay =
-                item ->
-                        directories.contains(item.name())
-                                || item.parents().stream().anyMatch(files::contains);
-        transfers.delete(target, surplus.stream().filter(isInTheWay).toList());
+    private Collection<TransferItem> makeWay(
+            Collection<TransferItem> copies, Collection<TransferItem> surplus) throws IOException {
+        ScratchTable<Boolean> files = transfers.scratch().table(ScratchCodec.FLAG);
+        ScratchTable<Boolean> directories = transfers.scratch().table(ScratchCodec.FLAG);
+        for (TransferItem item : copies) {
+            files.put(true, item.name());
+            item.parents().forEach(parent -> directories.put(true, parent));
+        }
+        ScratchTable<TransferItem> inTheWay = newItems();
+        ScratchTable<TransferItem> others = newItems();
+        for (TransferItem item : surplus) {
+            boolean isInTheWay =
+                    directories.hasKey(item.name())
+                            || item.parents().stream().anyMatch(files::hasKey);
+            (isInTheWay ? inTheWay : others).put(item, item.name());
+        }
+        transfers.delete(target, inTheWay);
         for (TransferItem item : copies) {
             try {
                 if (target.resolve(item.name()) instanceof Local(Path file)) {
@@ -239,7 +263,7 @@ public final class Mirror {
                 // The download reports what is still in its way, or wrong with its name.
             }
         }
-        return surplus.stream().filter(isInTheWay.negate()).toList();
+        return others;
     }
 
     private static void deleteEmptyDirectories(Path path) throws IOException {
@@ -255,7 +279,7 @@ public final class Mirror {
 
     /** Saves the matches of this run, so that the next one need not compare them. */
     public void save() throws IOException {
-        cache.write(matches.entrySet().stream().filter(one -> isSettled(one.getValue())), start);
+        cache.write(matches.stream().filter(one -> isSettled(one.match())), start);
     }
 
     /**

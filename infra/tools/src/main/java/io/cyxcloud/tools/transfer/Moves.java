@@ -8,6 +8,8 @@ import io.cyxcloud.jobs.copy.FileStamp;
 import io.cyxcloud.jobs.copy.ListedContent;
 import io.cyxcloud.jobs.copy.RemoteVersion;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.scratch.ScratchCodec;
+import io.cyxcloud.runtime.scratch.ScratchTable;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.core.TransferItem;
@@ -16,12 +18,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.text.Normalizer;
-import java.util.HashSet;
-import java.util.List;
+import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
@@ -37,7 +39,7 @@ public final class Moves {
 
     private final Transfers transfers;
     private final SourceDeletion deletion;
-    private final Map<String, Object> inodeLocks = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<Void>> movesByInode = new ConcurrentHashMap<>();
 
     /**
      * Prepares moves.
@@ -72,22 +74,25 @@ public final class Moves {
     public void move(
             TransferLocation from,
             TransferLocation to,
-            List<TransferItem> items,
+            Collection<TransferItem> items,
             TransferProgress progress)
             throws IOException {
         Transfers.requireDeletable(from, items);
         transfers.requireNoOverlap(from, to, items);
-        Set<String> fileNames = new HashSet<>();
+        ScratchTable<Boolean> fileNames = transfers.scratch().table(ScratchCodec.FLAG);
         for (TransferItem item : items) {
-            if (to.resolve(item.name()) instanceof Local(Path file)
-                    && !fileNames.add(identity(file))) {
-                throw new OperatorException(
-                        "a link or the file system may make %s the same file as another; nothing was moved. Use cp, check the files, and then rm"
-                                .formatted(file));
+            if (to.resolve(item.name()) instanceof Local(Path file)) {
+                String identity = identity(file);
+                if (fileNames.hasKey(identity)) {
+                    throw new OperatorException(
+                            "a link or the file system may make %s the same file as another; nothing was moved. Use cp, check the files, and then rm"
+                                    .formatted(file));
+                }
+                fileNames.put(true, identity);
             }
         }
         if (from instanceof Remote && !items.isEmpty()) {
-            deletion.requirePossible((Remote) from.resolve(items.getFirst().name()));
+            deletion.requirePossible((Remote) from.resolve(items.iterator().next().name()));
         }
         Transfers.forEach(
                 items,
@@ -122,11 +127,18 @@ public final class Moves {
                 Transfers.requireFile(file);
                 // Deleting a hard link changes the stamp of the others, and would fail their
                 // uploads.
-                synchronized (
-                        inodeLocks.computeIfAbsent(
-                                FileStamp.read(file).inode(), _ -> new Object())) {
+                String inode = FileStamp.read(file).inode();
+                var move = new CompletableFuture<Void>();
+                CompletableFuture<Void> earlier = movesByInode.put(inode, move);
+                try {
+                    if (earlier != null) {
+                        earlier.join();
+                    }
                     ContentMatch match = transfers.upload(file, to, item, progress);
                     deleteIfCopied(file, (Remote) to, match);
+                } finally {
+                    movesByInode.remove(inode, move);
+                    move.complete(null);
                 }
             }
             case Remote object -> {

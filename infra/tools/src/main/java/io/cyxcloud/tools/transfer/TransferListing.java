@@ -1,6 +1,7 @@
 package io.cyxcloud.tools.transfer;
 
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.scratch.ScratchCodec;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.core.TransferItem;
@@ -15,25 +16,32 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 
-/** Recursively lists a local directory or an S3 prefix, sorted by name. Blocking. */
+/** Recursively lists a local directory or an S3 prefix, in any order. Blocking. */
 final class TransferListing {
-    /** Items are held in memory, at a few hundred bytes each. */
-    private static final int ITEMS_MAX = 1_000_000;
+    static final ScratchCodec<TransferItem> ITEM =
+            new ScratchCodec<>(
+                    (out, item) -> {
+                        out.writeUTF(item.name());
+                        out.writeLong(item.sizeBytes());
+                        out.writeLong(item.modifiedMs());
+                        out.writeUTF(item.etag());
+                    },
+                    in ->
+                            new TransferItem(
+                                    in.readUTF(), in.readLong(), in.readLong(), in.readUTF()));
 
-    private final SortedMap<String, TransferItem> items = new TreeMap<>();
-    private final TransferLocation place;
+    private final Consumer<TransferItem> sink;
 
-    private TransferListing(TransferLocation place) {
-        this.place = place;
+    private TransferListing(Consumer<TransferItem> sink) {
+        this.sink = sink;
     }
 
-    /** Lists a location. The result is empty if the directory or prefix does not exist. */
-    static SortedMap<String, TransferItem> of(TransferLocation place, S3Endpoint endpoint)
+    /** Lists a location. A directory or prefix that does not exist is empty. */
+    static void forEach(TransferLocation place, S3Endpoint endpoint, Consumer<TransferItem> sink)
             throws IOException {
-        TransferListing listing = new TransferListing(place);
+        TransferListing listing = new TransferListing(sink);
         switch (place) {
             case Local(Path path) -> listing.scan(path);
             case Remote remote -> {
@@ -41,12 +49,11 @@ final class TransferListing {
                 endpoint.list(directory, item -> listing.add(directory, item));
             }
         }
-        return listing.items;
     }
 
     private void add(Remote directory, TransferItem item) {
         String name = item.name().substring(directory.key().length());
-        add(new TransferItem(name, item.sizeBytes(), item.modifiedMs(), item.etag()));
+        sink.accept(new TransferItem(name, item.sizeBytes(), item.modifiedMs(), item.etag()));
     }
 
     /** Follows links. Broken links and special files are listed too, so that their copy fails. */
@@ -61,7 +68,7 @@ final class TransferListing {
                 new SimpleFileVisitor<>() {
                     @Override
                     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                        add(
+                        sink.accept(
                                 new TransferItem(
                                         name(root, file),
                                         attributes.size(),
@@ -99,14 +106,5 @@ final class TransferListing {
         int first = segments.size() - relative.getNameCount();
         return String.join("/", segments.subList(first, segments.size()))
                 + TransferItem.UNDECODABLE;
-    }
-
-    private void add(TransferItem item) {
-        if (items.size() == ITEMS_MAX) {
-            throw new OperatorException(
-                    "%s has more than %,d files; transfer its subdirectories separately"
-                            .formatted(place, ITEMS_MAX));
-        }
-        items.put(item.name(), item);
     }
 }

@@ -7,6 +7,7 @@ import io.cyxcloud.jobs.copy.ContentMatch;
 import io.cyxcloud.jobs.copy.CopyContext;
 import io.cyxcloud.jobs.copy.FileCopier;
 import io.cyxcloud.jobs.copy.FileStamp;
+import io.cyxcloud.jobs.copy.ParallelKeys;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.copy.RemoteVersion;
 import io.cyxcloud.jobs.copy.VersionCopier;
@@ -15,6 +16,11 @@ import io.cyxcloud.jobs.copy.Written;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.ProgressLines;
+import io.cyxcloud.runtime.scratch.Scratch;
+import io.cyxcloud.runtime.scratch.ScratchCodec;
+import io.cyxcloud.runtime.scratch.ScratchException;
+import io.cyxcloud.runtime.scratch.ScratchTable;
 import io.cyxcloud.s3.protocol.core.StorageClasses;
 import io.cyxcloud.s3.protocol.core.XmlChildren;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
@@ -23,34 +29,36 @@ import io.cyxcloud.tools.transfer.core.TransferItem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import software.amazon.awssdk.core.internal.util.Mimetype;
 
 /**
  * Copies files and objects in parallel, using multipart transfers for large ones. A download
  * appears under its final name only when it is complete. Failures are reported and do not stop the
- * other copies. Blocking.
+ * other copies. Listings and results are in scratch space, and valid until it is closed. Blocking.
  */
-public final class Transfers {
+public final class Transfers implements AutoCloseable {
     static final int PARALLELISM = 16;
     private static final int PARTS_IN_FLIGHT = 4;
 
     private final S3Endpoint source;
     private final S3Endpoint endpoint;
     private final CopySettings settings;
+    private final Consumer<String> notes;
+    private final Scratch scratch = new Scratch();
 
     /** Transfers one item. */
     interface Step {
@@ -58,7 +66,7 @@ public final class Transfers {
     }
 
     public Transfers(S3Endpoint endpoint) {
-        this(endpoint, endpoint, new CopySettings(null, true));
+        this(endpoint, endpoint, new CopySettings(null, true), _ -> {});
     }
 
     /**
@@ -66,8 +74,11 @@ public final class Transfers {
      *
      * @param source serves the sources of copies between buckets; may be {@code endpoint}, which
      *     serves everything else
+     * @param notes receives the progress of the steps before and after the copies
      */
-    public Transfers(S3Endpoint source, S3Endpoint endpoint, CopySettings settings) {
+    public Transfers(
+            S3Endpoint source, S3Endpoint endpoint, CopySettings settings, Consumer<String> notes) {
+        this.notes = notes;
         this.source = source;
         this.endpoint = endpoint;
         this.settings = settings;
@@ -79,6 +90,14 @@ public final class Transfers {
 
     S3Endpoint target() {
         return endpoint;
+    }
+
+    Scratch scratch() {
+        return scratch;
+    }
+
+    ProgressLines counter(String unit) {
+        return new ProgressLines(notes, unit);
     }
 
     boolean copiesTags() {
@@ -126,13 +145,14 @@ public final class Transfers {
     }
 
     /** Refuses to transfer items if the copy of one would overwrite one of them. */
-    void requireNoOverlap(TransferLocation from, TransferLocation to, List<TransferItem> items) {
-        if (from instanceof Remote) {
-            Set<TransferLocation> sources =
-                    items.stream()
-                            .map(item -> from.resolve(item.name()))
-                            .collect(Collectors.toSet());
-            requireNoOverlap(items.stream(), to, sources::contains);
+    void requireNoOverlap(
+            TransferLocation from, TransferLocation to, Collection<TransferItem> items) {
+        if (from instanceof Remote one
+                && to instanceof Remote other
+                && (one.encloses(other.asDirectory()) || other.encloses(one.asDirectory()))) {
+            ScratchTable<Boolean> sources = scratch.table(ScratchCodec.FLAG);
+            items.forEach(item -> sources.put(true, from.resolve(item.name()).toString()));
+            requireNoOverlap(items.stream(), to, object -> sources.hasKey(object.toString()));
         }
     }
 
@@ -151,20 +171,39 @@ public final class Transfers {
      *
      * @throws OperatorException if such a marker has content
      */
-    public SortedMap<String, TransferItem> list(TransferLocation source, TransferLocation target)
+    public ScratchTable<TransferItem> list(TransferLocation source, TransferLocation target)
             throws IOException {
         if (source instanceof Local(Path path) && !Files.isDirectory(path)) {
             throw new OperatorException(path + " is not a directory");
         }
-        SortedMap<String, TransferItem> items = TransferListing.of(source, this.source);
-        items.values().removeIf(item -> item.sizeBytes() == 0 && !canHold(target, item.name()));
-        for (String name : items.keySet()) {
-            if (!canHold(target, name)) {
-                throw new OperatorException(
-                        "%s has content, but would be a directory in %s. Rename it with mv first"
-                                .formatted(source.resolve(name), target));
-            }
-        }
+        return list(
+                source,
+                this.source,
+                item -> {
+                    boolean isHeld = canHold(target, item.name());
+                    if (!isHeld && item.sizeBytes() > 0) {
+                        throw new OperatorException(
+                                "%s has content, but would be a directory in %s. Rename it with mv first"
+                                        .formatted(source.resolve(item.name()), target));
+                    }
+                    return isHeld;
+                });
+    }
+
+    ScratchTable<TransferItem> list(
+            TransferLocation place, S3Endpoint at, Predicate<TransferItem> isWanted)
+            throws IOException {
+        ScratchTable<TransferItem> items = scratch.table(TransferListing.ITEM);
+        ProgressLines listed = counter("listed in " + place);
+        TransferListing.forEach(
+                place,
+                at,
+                item -> {
+                    listed.increment();
+                    if (isWanted.test(item)) {
+                        items.put(item, item.name());
+                    }
+                });
         return items;
     }
 
@@ -207,7 +246,7 @@ public final class Transfers {
      * Refuses to delete files behind a link to a directory, because they may be outside the tree or
      * have another name in it. The location itself may be a link.
      */
-    static void requireDeletable(TransferLocation location, List<TransferItem> items) {
+    static void requireDeletable(TransferLocation location, Collection<TransferItem> items) {
         if (!(location instanceof Local(Path root))) {
             return;
         }
@@ -228,29 +267,40 @@ public final class Transfers {
     /**
      * Copies items from below {@code source} to below {@code target}, and reports each failure.
      *
-     * @return the successful copies by name
      * @throws OperatorException before any change, if a copy would overwrite another's source; and
      *     afterwards, if one download has replaced another
      */
-    public Map<String, ContentMatch> copy(
+    public void copy(
             TransferLocation source,
             TransferLocation target,
-            List<TransferItem> items,
-            TransferProgress progress) {
+            Collection<TransferItem> items,
+            TransferProgress progress)
+            throws IOException {
+        var _ = copyAll(source, target, items, progress);
+    }
+
+    /** Does the same, and returns the successful copies. */
+    Collection<NamedMatch> copyAll(
+            TransferLocation source,
+            TransferLocation target,
+            Collection<TransferItem> items,
+            TransferProgress progress)
+            throws IOException {
         // A copy onto itself changes the storage class.
         if (source instanceof Remote from
                 && target instanceof Remote to
                 && !from.asDirectory().equals(to.asDirectory())) {
             requireNoOverlap(source, target, items);
         }
-        Map<String, ContentMatch> copies = new ConcurrentHashMap<>();
+        ScratchTable<NamedMatch> copies = scratch.table(NamedMatch.CODEC);
         forEach(
                 items,
                 progress,
                 item -> {
                     String name = item.name();
-                    copies.put(
-                            name, copy(source.resolve(name), target.resolve(name), item, progress));
+                    ContentMatch match =
+                            copy(source.resolve(name), target.resolve(name), item, progress);
+                    copies.put(new NamedMatch(name, match), name);
                 });
         requireIntact(source, target, copies);
         return copies;
@@ -260,12 +310,13 @@ public final class Transfers {
      * Throws if a file has lost the content of its object. Links, and file systems that ignore
      * case, give a file several names, so writing or deleting one name can change another.
      */
-    void requireIntact(
-            TransferLocation from, TransferLocation to, Map<String, ContentMatch> copies) {
-        copies.forEach((name, match) -> {
-            if (from.resolve(name) instanceof Remote object
-                    && to.resolve(name) instanceof Local(Path file)
-                    && !isIntact(object, file, match)) {
+    void requireIntact(TransferLocation from, TransferLocation to, Collection<NamedMatch> copies) {
+        ProgressLines checked = counter("checked");
+        copies.forEach(copy -> {
+            checked.increment();
+            if (from.resolve(copy.name()) instanceof Remote object
+                    && to.resolve(copy.name()) instanceof Local(Path file)
+                    && !isIntact(object, file, copy.match())) {
                 throw new OperatorException(
                         "%s no longer has the content of %s. Another program changed it, or a link or the file system makes it the same file as another"
                                 .formatted(file, object));
@@ -286,19 +337,20 @@ public final class Transfers {
     }
 
     /** Runs a step for each item in parallel, and reports each failure. */
-    static void forEach(List<TransferItem> items, TransferProgress progress, Step step) {
-        try (ExecutorService workers =
-                Executors.newFixedThreadPool(PARALLELISM, Thread.ofVirtual().factory())) {
-            for (TransferItem item : items) {
-                workers.execute(() -> {
+    static void forEach(Collection<TransferItem> items, TransferProgress progress, Step step)
+            throws IOException {
+        ParallelKeys.drain(
+                items,
+                PARALLELISM,
+                item -> {
                     try {
                         step.run(item);
+                    } catch (ScratchException e) {
+                        throw e;
                     } catch (IOException | RuntimeException e) {
                         progress.printLine(item.label() + ": " + describe(e));
                     }
                 });
-            }
-        }
     }
 
     private static String describe(Exception failure) {
@@ -519,30 +571,34 @@ public final class Transfers {
     }
 
     /** Deletes the given items below a location. */
-    public void delete(TransferLocation location, List<TransferItem> items) throws IOException {
+    public void delete(TransferLocation location, Collection<TransferItem> items)
+            throws IOException {
         requireDeletable(location, items);
+        ProgressLines deleted = counter("deleted");
         switch (location) {
             case Local _ -> {
                 for (TransferItem item : items) {
                     if (location.resolve(item.name()) instanceof Local(Path file)) {
                         Files.deleteIfExists(file);
+                        deleted.increment();
                     }
                 }
             }
             case Remote remote -> {
                 String prefix = remote.asDirectory().key();
-                for (int i = 0; i < items.size(); i += S3Endpoint.DELETE_BATCH_MAX) {
-                    endpoint.delete(
-                            remote.bucket(),
-                            items
-                                    .subList(
-                                            i,
-                                            Math.min(items.size(), i + S3Endpoint.DELETE_BATCH_MAX))
-                                    .stream()
-                                    .map(item -> prefix + item.name())
-                                    .toList());
-                }
+                items.stream()
+                        .map(item -> prefix + item.name())
+                        .gather(Gatherers.windowFixed(S3Endpoint.DELETE_BATCH_MAX))
+                        .forEach(keys -> {
+                            endpoint.delete(remote.bucket(), keys);
+                            keys.forEach(_ -> deleted.increment());
+                        });
             }
         }
+    }
+
+    @Override
+    public void close() {
+        scratch.close();
     }
 }

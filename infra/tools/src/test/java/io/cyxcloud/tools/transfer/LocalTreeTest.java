@@ -139,7 +139,7 @@ class LocalTreeTest {
     }
 
     private List<TransferItem> list(Path directory) throws IOException {
-        return List.copyOf(transfers.list(new Local(directory), BUCKET).values());
+        return List.copyOf(transfers.list(new Local(directory), BUCKET));
     }
 
     private TransferProgress progress() {

@@ -105,6 +105,7 @@ class TransfersTest {
     @AfterEach
     void stop() {
         progress.close();
+        transfers.close();
         endpoint.close();
         server.stop(0);
     }
@@ -617,7 +618,7 @@ class TransfersTest {
     }
 
     private List<TransferItem> items(TransferLocation source) throws IOException {
-        return List.copyOf(TransferListing.of(source, endpoint).values());
+        return List.copyOf(transfers.list(source, endpoint, _ -> true));
     }
 
     private void respond(HttpExchange exchange) throws IOException {
