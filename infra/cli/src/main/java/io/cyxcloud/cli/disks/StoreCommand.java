@@ -8,7 +8,15 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
+import io.cyxcloud.runtime.process.ProgressLines;
+import io.cyxcloud.runtime.scratch.Scratch;
+import io.cyxcloud.runtime.scratch.ScratchCodec;
+import io.cyxcloud.runtime.scratch.ScratchTable;
 import io.cyxcloud.shardstore.engine.OfflineDiskInspector;
+import io.cyxcloud.shardstore.engine.OfflineDiskInspector.LatestRecord;
+import io.cyxcloud.shardstore.engine.OfflineDiskInspector.LatestRecords;
+import io.cyxcloud.shardstore.engine.log.IndexEntry;
+import io.cyxcloud.shardstore.engine.log.LogPoint;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import java.io.IOException;
@@ -17,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -37,6 +46,28 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class StoreCommand implements Callable<Integer> {
     private static final int PARTS = 3;
+    private static final ScratchCodec<IndexEntry> ENTRY =
+            ScratchCodec.of(IndexEntry::encode, IndexEntry::decode);
+    private static final ScratchCodec<LatestRecord> RECORD =
+            new ScratchCodec<>(
+                    (out, one) -> {
+                        out.writeUTF(one.shard().toString());
+                        out.writeLong(one.at().segment());
+                        out.writeLong(one.at().offset());
+                        out.writeBoolean(one.entry().isPresent());
+                        if (one.entry().isPresent()) {
+                            ENTRY.writer().write(out, one.entry().get());
+                        }
+                        out.writeBoolean(one.isPending());
+                    },
+                    in ->
+                            new LatestRecord(
+                                    parse(in.readUTF()),
+                                    new LogPoint(in.readLong(), in.readLong()),
+                                    in.readBoolean()
+                                            ? Optional.of(ENTRY.reader().read(in))
+                                            : Optional.empty(),
+                                    in.readBoolean()));
 
     @Spec CommandSpec spec;
 
@@ -89,7 +120,22 @@ public final class StoreCommand implements Callable<Integer> {
     }
 
     private int check(OfflineDiskInspector store, PrintWriter out) throws IOException {
-        long problemCount = store.check(out::println, line -> out.println("note: " + line));
+        long problemCount;
+        try (Scratch scratch = new Scratch()) {
+            ScratchTable<LatestRecord> all = scratch.table(RECORD);
+            var read =
+                    new ProgressLines(
+                            line -> Terminal.note(spec, line), "records and index entries read");
+            var latest =
+                    new LatestRecords(
+                            one -> all.put(one, one.shard().toString()),
+                            shard -> {
+                                read.increment();
+                                return all.find(shard.toString());
+                            },
+                            all);
+            problemCount = store.check(latest, out::println, line -> out.println("note: " + line));
+        }
         out.println(
                 problemCount == 0 ? directory + " is intact" : problemCount + " problems found");
         return problemCount == 0 ? 0 : 1;

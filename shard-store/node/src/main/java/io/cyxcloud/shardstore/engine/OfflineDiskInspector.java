@@ -21,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -29,12 +28,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Inspects the data directory of a stopped node without modifying it. Rebuilds the index state in
- * memory from the segments and compares it with the stored index. Not thread-safe.
- *
- * <p>Uses about 200 bytes of memory per record in the segments.
+ * Inspects the data directory of a stopped node without modifying it. Rebuilds the index state from
+ * the segments and compares it with the stored index. Not thread-safe.
  */
 public final class OfflineDiskInspector implements AutoCloseable {
     /**
@@ -55,7 +54,20 @@ public final class OfflineDiskInspector implements AutoCloseable {
     /** A shard's record metadata and the result of verifying its data. */
     public record Dump(String place, int sizeBytes, String blake3, String verdict) {}
 
-    private record LatestRecord(LogPoint at, Optional<IndexEntry> entry) {}
+    /**
+     * A shard's last record in the segments.
+     *
+     * @param entry empty for a tombstone
+     * @param isPending whether the shard changed after the index's checkpoint
+     */
+    public record LatestRecord(
+            ShardId shard, LogPoint at, Optional<IndexEntry> entry, boolean isPending) {}
+
+    /** An initially empty map with one record for each shard, which may exceed the memory. */
+    public record LatestRecords(
+            Consumer<LatestRecord> put,
+            Function<ShardId, Optional<LatestRecord>> find,
+            Iterable<LatestRecord> all) {}
 
     private final DirectoryLock lock;
     private final SegmentFiles files;
@@ -130,34 +142,30 @@ public final class OfflineDiskInspector implements AutoCloseable {
      * @param warnings receives one line per harmless anomaly
      * @return the number of inconsistencies
      */
-    public long check(Consumer<String> errors, Consumer<String> warnings) throws IOException {
+    public long check(LatestRecords folded, Consumer<String> errors, Consumer<String> warnings)
+            throws IOException {
         long[] count = {0};
         Consumer<String> counted =
                 line -> {
                     count[0]++;
                     errors.accept(line);
                 };
-        Set<ShardId> pending = new HashSet<>();
-        Map<ShardId, LatestRecord> folded = fold(pending, counted, warnings);
-        if (!pending.isEmpty()) {
-            warnings.accept(pending.size() + " shards changed after the index's checkpoint");
-        }
+        fold(folded, counted, warnings);
         Map<Long, Long> live = new HashMap<>();
         index.forEach((shard, entry) -> {
             live.merge(entry.position().segment(), entry.recordBytes(), Long::sum);
-            if (!pending.contains(shard)) {
-                checkEntry(shard, entry, folded, counted);
+            LatestRecord place = folded.find.apply(shard).orElse(null);
+            if (place == null || !place.isPending) {
+                checkEntry(shard, entry, place, counted);
             }
         });
-        for (ShardId shard : pending) {
-            folded.put(shard, new LatestRecord(LogPoint.START, Optional.empty()));
-        }
-        for (var place : folded.entrySet()) {
-            ShardId shard = place.getKey();
-            if (place.getValue().entry.isPresent()) {
+        long pendingCount = 0;
+        for (LatestRecord place : folded.all) {
+            ShardId shard = place.shard;
+            pendingCount += place.isPending ? 1 : 0;
+            if (place.entry.isPresent() && !place.isPending) {
                 if (index.find(shard).isEmpty()) {
-                    counted.accept(
-                            shard + ": stored at " + place.getValue().at + " but not in the index");
+                    counted.accept(shard + ": stored at " + place.at + " but not in the index");
                 }
             } else {
                 index.tombstone(shard)
@@ -168,15 +176,16 @@ public final class OfflineDiskInspector implements AutoCloseable {
                                         Long::sum));
             }
         }
+        if (pendingCount > 0) {
+            warnings.accept(pendingCount + " shards changed after the index's checkpoint");
+        }
         checkLiveBytes(live, counted);
         return count[0];
     }
 
-    /** Returns the latest record of each shard according to the segments. */
-    private Map<ShardId, LatestRecord> fold(
-            Set<ShardId> pending, Consumer<String> errors, Consumer<String> warnings)
+    /** Finds the latest record of each shard according to the segments. */
+    private void fold(LatestRecords folded, Consumer<String> errors, Consumer<String> warnings)
             throws IOException {
-        Map<ShardId, LatestRecord> folded = new HashMap<>();
         SegmentScan scan = new SegmentScan(files);
         LogPoint checkpoint = index.checkpoint().orElse(LogPoint.START);
         Set<LogPoint> reserved = Set.copyOf(index.reservations());
@@ -196,11 +205,16 @@ public final class OfflineDiskInspector implements AutoCloseable {
                                             "no records from " + ends.getLast() + " to " + at);
                                 }
                                 ends.add(at.plus(header.recordBytes()));
-                                if (at.compareTo(checkpoint) < 0 && !reserved.contains(at)) {
-                                    folded.put(header.shard(), latestRecord(header, at));
-                                } else {
-                                    pending.add(header.shard());
-                                }
+                                boolean isPending =
+                                        at.compareTo(checkpoint) >= 0
+                                                || reserved.contains(at)
+                                                || folded.find
+                                                        .apply(header.shard())
+                                                        .filter(LatestRecord::isPending)
+                                                        .isPresent();
+                                folded.put.accept(
+                                        new LatestRecord(
+                                                header.shard(), at, entry(header, at), isPending));
                             });
             if (end.offset() < segment.getValue() && scan.followsDamage()) {
                 warnings.accept("no records from " + end + " to the segment's end");
@@ -210,22 +224,20 @@ public final class OfflineDiskInspector implements AutoCloseable {
             errors.accept(
                     "the index checkpoint " + checkpoint + " is beyond the end of the segments");
         }
-        return folded;
     }
 
-    private static LatestRecord latestRecord(RecordHeader header, LogPoint at) {
+    private static Optional<IndexEntry> entry(RecordHeader header, LogPoint at) {
         return switch (header.kind()) {
-            case SHARD -> new LatestRecord(at, Optional.of(IndexEntry.of(header, at)));
-            case TOMBSTONE -> new LatestRecord(at, Optional.empty());
+            case SHARD -> Optional.of(IndexEntry.of(header, at));
+            case TOMBSTONE -> Optional.empty();
         };
     }
 
     private void checkEntry(
             ShardId shard,
             IndexEntry entry,
-            Map<ShardId, LatestRecord> folded,
+            @Nullable LatestRecord place,
             Consumer<String> errors) {
-        LatestRecord place = folded.get(shard);
         if (place == null) {
             errors.accept(shard + ": indexed at " + entry.position() + " but not in any segment");
         } else if (!place.entry.equals(Optional.of(entry))) {

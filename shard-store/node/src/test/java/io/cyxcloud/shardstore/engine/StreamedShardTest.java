@@ -24,7 +24,10 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -155,7 +158,13 @@ final class StreamedShardTest {
         engine.close();
         try (OfflineDiskInspector disk = new OfflineDiskInspector(temp.resolve("disk"))) {
             List<String> findings = new ArrayList<>();
-            assertThat(disk.check(findings::add, findings::add)).isZero();
+            Map<ShardId, OfflineDiskInspector.LatestRecord> all = new HashMap<>();
+            var latest =
+                    new OfflineDiskInspector.LatestRecords(
+                            one -> all.put(one.shard(), one),
+                            id -> Optional.ofNullable(all.get(id)),
+                            all.values());
+            assertThat(disk.check(latest, findings::add, findings::add)).isZero();
             assertThat(findings).isEmpty();
         }
         open(copy, 1L << 40, Duration.ofDays(1));
