@@ -19,6 +19,7 @@ import io.cyxcloud.ingest.api.ChunkTarget;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
+import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.protocol.BufferedUpload;
 import io.cyxcloud.shardstore.protocol.ShardException;
@@ -31,6 +32,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -89,6 +91,17 @@ public final class MemoryDisks implements ShardInventory, ShardTransport, ChunkD
         for (int disk = 0; disk < count; disk++) {
             shards(disk).keySet().removeIf(shard -> shard.chunk().stream().equals(stream));
         }
+    }
+
+    /** Moves the shards of all disks to one real disk. */
+    public void moveTo(ShardEngine engine) {
+        List<CompletableFuture<Void>> puts = new ArrayList<>();
+        for (NavigableMap<ShardId, byte[]> disk : shards.values()) {
+            disk.forEach((id, bytes) ->
+                    puts.add(engine.put(id, Unpooled.wrappedBuffer(bytes), Blake3.hash(bytes))));
+            disk.clear();
+        }
+        puts.forEach(CompletableFuture::join);
     }
 
     public DiskFiles files(KeyRing keys) {
