@@ -2,7 +2,7 @@ package io.cyxcloud.perf;
 
 import io.cyxcloud.perf.compare.BenchCompareCommand;
 import io.cyxcloud.perf.compare.BenchCopyCommand;
-import io.cyxcloud.perf.compare.BenchRestartCommand;
+import io.cyxcloud.perf.compare.BenchScaleCommand;
 import io.cyxcloud.perf.disk.BenchStoreCommand;
 import io.cyxcloud.perf.fold.BenchFoldCommand;
 import io.cyxcloud.perf.kernel.BenchKernelsCommand;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
             BenchS3Command.class,
             BenchCompareCommand.class,
             BenchCopyCommand.class,
-            BenchRestartCommand.class,
+            BenchScaleCommand.class,
             BenchKernelsCommand.class,
             BenchTransportCommand.class,
             BenchStoreCommand.class,

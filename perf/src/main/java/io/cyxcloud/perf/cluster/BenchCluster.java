@@ -3,6 +3,7 @@ package io.cyxcloud.perf.cluster;
 import io.cyxcloud.admin.status.ClusterStatusReader;
 import io.cyxcloud.admin.status.core.RedundancySummary;
 import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.log.EventLog;
@@ -34,8 +35,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 
 /** A cluster of {@link BenchServer}s, and an operator's clients of it. Not thread-safe. */
 public final class BenchCluster implements AutoCloseable {
@@ -201,15 +204,23 @@ public final class BenchCluster implements AutoCloseable {
     }
 
     /** Waits until no object that was written before a time, in Unix ms, is stored inline. */
-    public void awaitPacked(long beforeMs) throws InterruptedException {
-        Metadata metadata = metadata();
+    public static void awaitPacked(Metadata metadata, long beforeMs) throws InterruptedException {
         for (int number = 0; number < metadata.objectPartitions(); number++) {
             int partition = number;
-            await(() ->
-                    metadata.inlineVersions(partition, beforeMs, Bytes.EMPTY, 1)
-                            .versions()
-                            .isEmpty());
+            Supplier<List<?>> oldest =
+                    () -> metadata.inlineVersions(partition, beforeMs, Bytes.EMPTY, 1).versions();
+            // The timeout applies to each step of progress, because the backlog may be long.
+            for (List<?> seen = oldest.get(); !seen.isEmpty(); seen = oldest.get()) {
+                List<?> before = seen;
+                await(() -> !oldest.get().equals(before));
+            }
         }
+    }
+
+    /** Returns the configuration of an operator of the running server that has a disk. */
+    public static CyxConfig operatorOf(Path disk) {
+        return CommandLine.populateCommand(new BrokerOptions(), "--data", disk.toString())
+                .loadWithConfiguredWait();
     }
 
     /** Runs a {@code cyxcloud} command on this cluster. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cyxcloud.perf.measure.ProcessTable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A server's process and its descendants. Not thread-safe. */
 public final class ServerProcess implements AutoCloseable {
@@ -35,6 +37,8 @@ public final class ServerProcess implements AutoCloseable {
     /** Remembered because Ctrl-C also reaches the server, which may exit before its children. */
     private final Set<ProcessHandle> descendants = new LinkedHashSet<>();
 
+    private long peakResidentBytes;
+
     /** Starts the process, with standard output and standard error going to {@code output}. */
     public ServerProcess(String name, ProcessBuilder command, Path output) throws IOException {
         this.name = name;
@@ -46,9 +50,7 @@ public final class ServerProcess implements AutoCloseable {
     public static String run(String name, ProcessBuilder command, Path output)
             throws IOException, InterruptedException {
         try (var running = new ServerProcess(name, command, output)) {
-            if (running.awaitExit() != 0) {
-                throw running.failure("failed");
-            }
+            running.awaitSuccess();
             return running.output();
         }
     }
@@ -86,6 +88,43 @@ public final class ServerProcess implements AutoCloseable {
     /** Waits for a command that ends by itself, and returns its exit code. */
     public int awaitExit() throws InterruptedException {
         return process.waitFor();
+    }
+
+    /** Waits for a command that ends by itself, and throws unless its exit code is 0. */
+    public void awaitSuccess() throws IOException, InterruptedException {
+        while (!process.waitFor(POLL_INTERVAL)) {
+            var _ = peakResidentBytes();
+        }
+        if (process.exitValue() != 0) {
+            throw failure("failed");
+        }
+    }
+
+    /** Returns the peak resident memory of the process, as last seen if it has exited. */
+    public long peakResidentBytes() {
+        try (Stream<String> lines = Files.lines(proc("status"))) {
+            lines.filter(line -> line.startsWith("VmHWM:"))
+                    .forEach(line ->
+                            peakResidentBytes = Long.parseLong(line.replaceAll("\\D", "")) << 10);
+        } catch (IOException | UncheckedIOException exited) {
+            // The last reading stands.
+        }
+        return peakResidentBytes;
+    }
+
+    public int openFileCount() throws IOException {
+        try (Stream<Path> descriptors = Files.list(proc("fd"))) {
+            return (int) descriptors.count();
+        }
+    }
+
+    /** Like {@link #cpuSeconds}, less the JIT compiler's time, which favors long runs. */
+    public double cpuSecondsWithoutJit() throws IOException {
+        return cpuSeconds() - ProcessTable.compilerCpuSeconds(proc("task"));
+    }
+
+    private Path proc(String entry) {
+        return Path.of("/proc", String.valueOf(pid()), entry);
     }
 
     public String output() throws IOException {

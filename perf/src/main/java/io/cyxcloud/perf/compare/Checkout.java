@@ -1,9 +1,13 @@
 package io.cyxcloud.perf.compare;
 
+import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.perf.cluster.BenchCluster;
 import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.perf.cluster.ServerProcess;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,6 +86,33 @@ record Checkout(String name, Path home) implements Product {
                         .noneMatch(one -> one.info().commandLine().orElse("").contains(writer)));
     }
 
+    @Override
+    public void awaitBackgroundWork(Path machine) throws InterruptedException {
+        CyxConfig config = BenchCluster.operatorOf(BenchServer.disk(machine, 1));
+        try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
+            BenchCluster.awaitPacked(context.metadata(config), Long.MAX_VALUE);
+        }
+    }
+
+    /** The status is still that of the old disk until it lists the new one. */
+    @Override
+    public void awaitRebuilt(Path machine, Path disk, List<String> keys)
+            throws InterruptedException {
+        BenchCluster.await(() -> Disk.in(disk).isPresent());
+        String added = Disk.in(disk).orElseThrow().name().toString();
+        BenchCluster.await(() -> {
+            try (var status =
+                    new ServerProcess(
+                            name, command(machine, "status"), machine.resolve("command"))) {
+                var _ = status.awaitExit();
+                return status.output().contains(added)
+                        && status.output().contains("It is safe to replace one disk now");
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
     /** Starts a server with default settings, and returns once it is ready. */
     BenchServer start(int diskCount, Path directory) throws IOException, InterruptedException {
         return BenchServer.start(name, home, directory, diskCount, List.of());
@@ -94,9 +125,15 @@ record Checkout(String name, Path home) implements Product {
     }
 
     private ProcessBuilder command(Path machine, String... arguments) {
+        ProcessBuilder builder = launcher(machine, arguments);
+        builder.command().add("--data=" + BenchServer.disk(machine, 1));
+        return builder;
+    }
+
+    /** Prepares a call of the launcher in a directory. */
+    ProcessBuilder launcher(Path machine, String... arguments) {
         List<String> command = new ArrayList<>(List.of(arguments));
         command.addFirst(home.resolve(BenchServer.LAUNCHER).toString());
-        command.add("--data=" + BenchServer.disk(machine, 1));
         return BenchServer.isolated(command, machine);
     }
 }

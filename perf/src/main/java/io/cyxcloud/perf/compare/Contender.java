@@ -4,6 +4,7 @@ import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.perf.cluster.ServerProcess;
 import io.cyxcloud.perf.measure.Median;
 import io.cyxcloud.perf.measure.ProcessTable;
+import io.cyxcloud.perf.s3.KeySpace;
 import io.cyxcloud.perf.s3.Payload;
 import io.cyxcloud.perf.s3.S3Load;
 import io.cyxcloud.perf.s3.S3Load.Burst;
@@ -74,6 +75,14 @@ final class Contender implements AutoCloseable {
         Usage before = usage();
         Thread.sleep(duration);
         return usage().minus(before).cores();
+    }
+
+    Path machine() {
+        return disks.machinesIn(directory).getFirst();
+    }
+
+    KeySpace keys(Payload payload) {
+        return new KeySpace(load, payload, "keys/");
     }
 
     List<Long> pids() {

@@ -1,7 +1,9 @@
 package io.cyxcloud.perf.compare;
 
+import io.cyxcloud.perf.cluster.BenchCluster;
 import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.perf.cluster.ServerProcess;
+import io.cyxcloud.perf.s3.S3Load;
 import io.cyxcloud.server.machine.MachineOptions;
 import java.io.File;
 import java.io.IOException;
@@ -89,6 +91,15 @@ record Minio(Path program) implements Product {
         for (BenchServer server : started) {
             URI health = server.endpoint().resolve("/minio/health/cluster");
             server.process().await(() -> Product.httpStatus(health) == HttpURLConnection.HTTP_OK);
+        }
+    }
+
+    @Override
+    public void awaitRebuilt(Path machine, Path disk, List<String> keys)
+            throws InterruptedException {
+        for (String key : keys) {
+            Path file = disk.resolve(S3Load.BUCKET, key, "xl.meta");
+            BenchCluster.await(() -> Files.exists(file));
         }
     }
 

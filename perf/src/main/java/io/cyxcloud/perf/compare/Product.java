@@ -29,6 +29,15 @@ interface Product {
     /** Waits for work that is done only once after an installation. */
     default void awaitInstalled() throws IOException, InterruptedException {}
 
+    /** Waits until every object of a machine's server is stored in its final form. */
+    default void awaitBackgroundWork(Path machine) throws InterruptedException {}
+
+    /** Waits until an empty disk that has replaced another one protects all these keys. */
+    default void awaitRebuilt(Path machine, Path disk, List<String> keys)
+            throws IOException, InterruptedException {
+        throw new UnsupportedOperationException(name() + " does not report rebuilds");
+    }
+
     /** Returns the status of a GET, or 0 if there is no response within 2 s. */
     static int httpStatus(URI uri) throws IOException {
         var connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);

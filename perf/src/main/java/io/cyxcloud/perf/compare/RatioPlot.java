@@ -2,9 +2,7 @@ package io.cyxcloud.perf.compare;
 
 import io.cyxcloud.perf.compare.Comparison.Ratio;
 import java.util.DoubleSummaryStatistics;
-import java.util.Formatter;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.DoubleStream;
 
 /**
@@ -19,14 +17,20 @@ final class RatioPlot {
     private static final int ROW_HEIGHT = 28;
     private static final int BOTTOM_MARGIN = 36;
 
-    private final Formatter svg = new Formatter(Locale.ROOT);
+    private final Svg svg;
 
     /** The ends of the axis, as powers of two. */
     private final int exponentMin;
 
     private final int exponentMax;
 
-    private RatioPlot(List<Comparison> comparisons) {
+    private RatioPlot(String title, List<Comparison> comparisons) {
+        this.svg =
+                new Svg(
+                        WIDTH,
+                        TOP + comparisons.size() * ROW_HEIGHT + BOTTOM_MARGIN,
+                        title + " (lower is better)",
+                        "Dot: median. Line: minimum to maximum. Black mark: target.");
         DoubleSummaryStatistics exponents =
                 comparisons.stream()
                         .flatMapToDouble(row ->
@@ -44,24 +48,15 @@ final class RatioPlot {
     }
 
     static String svg(CompareReport report) {
-        return new RatioPlot(report.comparisons()).draw(report);
+        return new RatioPlot(report.title(), report.comparisons()).draw(report);
     }
 
     private String draw(CompareReport report) {
         int bottom = TOP + report.comparisons().size() * ROW_HEIGHT;
-        svg.format(
-                "<svg xmlns='http://www.w3.org/2000/svg' width='%1$d' height='%2$d' viewBox='0 0 %1$d %2$d'"
-                        + " font-family='sans-serif' font-size='13'>%n",
-                WIDTH, bottom + BOTTOM_MARGIN);
-        svg.format("<rect width='100%%' height='100%%' fill='white'/>%n");
-        svg.format(
-                "<text x='12' y='24' font-size='16' font-weight='bold'>%s (lower is better)</text>%n",
-                report.title());
-        text(12, 44, "start", "Dot: median. Line: minimum to maximum. Black mark: target.");
         for (int exponent = exponentMin; exponent <= exponentMax; exponent++) {
             double ratio = Math.scalb(1.0, exponent);
-            line(x(ratio), TOP, x(ratio), bottom, exponent == 0 ? "#666" : "#ddd", 1);
-            text(
+            svg.line(x(ratio), TOP, x(ratio), bottom, exponent == 0 ? Svg.NEUTRAL : Svg.GRID, 1);
+            svg.text(
                     x(ratio),
                     bottom + 18,
                     "middle",
@@ -72,7 +67,7 @@ final class RatioPlot {
             row(comparison, y);
             y += ROW_HEIGHT;
         }
-        return svg.format("</svg>%n").toString();
+        return svg.finish();
     }
 
     private void row(Comparison comparison, int y) {
@@ -80,30 +75,19 @@ final class RatioPlot {
         Ratio ratio = comparison.ratio();
         String color =
                 switch (comparison.verdict()) {
-                    case MET -> "#0969da";
-                    case MISSED -> "#cf222e";
-                    case NO_TARGET -> "#666";
+                    case MET -> Svg.MET;
+                    case MISSED -> Svg.MISSED;
+                    case NO_TARGET -> Svg.NEUTRAL;
                 };
-        text(LEFT - 12, y + 4, "end", workload.name() + ", " + workload.metric().label());
-        workload.target().ifPresent(target -> line(x(target), y - 9, x(target), y + 9, "black", 2));
+        svg.text(LEFT - 12, y + 4, "end", workload.name() + ", " + workload.metric().label());
+        workload.target()
+                .ifPresent(target -> svg.line(x(target), y - 9, x(target), y + 9, "black", 2));
         if (Double.isFinite(log2(ratio.min())) && Double.isFinite(log2(ratio.max()))) {
-            line(x(ratio.min()), y, x(ratio.max()), y, color, 2);
-            svg.format(
-                    "<circle cx='%.1f' cy='%d' r='5' fill='%s'/>%n", x(ratio.median()), y, color);
+            svg.line(x(ratio.min()), y, x(ratio.max()), y, color, 2);
+            svg.dot(x(ratio.median()), y, color);
         }
         String result = comparison.verdict() == Comparison.Verdict.MISSED ? ", missed" : "";
-        text(RIGHT + 16, y + 4, "start", CompareReport.number(ratio.median()) + result);
-    }
-
-    private void line(double x1, int y1, double x2, int y2, String color, int width) {
-        svg.format(
-                "<line x1='%.1f' y1='%d' x2='%.1f' y2='%d' stroke='%s' stroke-width='%d'/>%n",
-                x1, y1, x2, y2, color, width);
-    }
-
-    /** All labels are names from this package and numbers, so they need no escaping. */
-    private void text(double x, int y, String anchor, String label) {
-        svg.format("<text x='%.1f' y='%d' text-anchor='%s'>%s</text>%n", x, y, anchor, label);
+        svg.text(RIGHT + 16, y + 4, "start", CompareReport.number(ratio.median()) + result);
     }
 
     private double x(double ratio) {

@@ -120,4 +120,26 @@ public final class ProcessTable {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime()
                 / 1e9;
     }
+
+    /**
+     * Returns the CPU time of a JVM's running compiler threads, from its {@code task} directory.
+     */
+    public static double compilerCpuSeconds(Path tasks) throws IOException {
+        long timeNs = 0;
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(tasks)) {
+            for (Path thread : threads) {
+                try {
+                    if (Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
+                        timeNs +=
+                                Long.parseLong(
+                                        Files.readString(thread.resolve("schedstat"))
+                                                .split(" ", 2)[0]);
+                    }
+                } catch (IOException endedMeanwhile) {
+                    // Its time counts as the application's.
+                }
+            }
+        }
+        return timeNs / 1e9;
+    }
 }

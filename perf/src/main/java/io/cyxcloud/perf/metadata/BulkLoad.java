@@ -1,8 +1,8 @@
 package io.cyxcloud.perf.metadata;
 
-import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.perf.cluster.BenchCluster;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.query.ListQuery;
@@ -12,13 +12,12 @@ import java.nio.file.Path;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
-import picocli.CommandLine;
 
 /**
  * Fills a running cluster's metadata by appending commits to its log, which is about ten times as
  * fast as uploading.
  */
-public final class BulkLoad {
+final class BulkLoad {
     private static final long BATCH_COUNT = 100_000;
 
     /** Ten minutes in total. A slow machine needs five to fold a million commits. */
@@ -27,18 +26,12 @@ public final class BulkLoad {
     private BulkLoad() {}
 
     /**
-     * Adds objects to a bucket, and returns once they are all listed. The objects have rows in the
-     * object and chunk stores, but no shards.
+     * Adds objects to a bucket, and returns once they are all listed.
      *
      * @param data a disk of the server
      * @param progress receives the number of objects added so far
+     * @param generator creates the commits once the bucket is known
      */
-    public static void run(Path data, String bucketName, long count, LongConsumer progress)
-            throws InterruptedException {
-        run(data, bucketName, count, progress, (_, bucket) -> new BenchObjects(bucket)::commit);
-    }
-
-    /** Appends the commits of a generator, which is created once the bucket is known. */
     static void run(
             Path data,
             String bucketName,
@@ -46,9 +39,7 @@ public final class BulkLoad {
             LongConsumer progress,
             BiFunction<Metadata, BucketId, LongFunction<CommitObject>> generator)
             throws InterruptedException {
-        CyxConfig config =
-                CommandLine.populateCommand(new BrokerOptions(), "--data", data.toString())
-                        .loadWithConfiguredWait();
+        CyxConfig config = BenchCluster.operatorOf(data);
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
             Metadata metadata = context.metadata(config);
             BucketId bucket =

@@ -13,12 +13,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The allocated bytes of a server's parts on all its disks, including their reserves. */
-record DiskUse(long brokerBytes, long stateBytes, long diskBytes) {
+public record DiskUse(long brokerBytes, long stateBytes, long diskBytes) {
     /**
      * Measures with {@code du}, because Java reports neither holes nor preallocated blocks, and
      * would count hard links twice.
      */
-    static DiskUse measure(Path cluster) throws IOException, InterruptedException {
+    public static DiskUse measure(Path cluster) throws IOException, InterruptedException {
         try (Stream<Path> entries = Files.list(cluster)) {
             List<Disk> disks = entries.flatMap(path -> Disk.in(path).stream()).toList();
             return new DiskUse(

@@ -89,7 +89,7 @@ final class SpaceRun {
                 retries.run(
                         "wait for the packer",
                         STEP_ATTEMPTS_MAX,
-                        () -> cluster.awaitPacked(beforeMs));
+                        () -> BenchCluster.awaitPacked(cluster.metadata(), beforeMs));
             }
             report.accept("packed; restarting with a short log retention");
             return empty;

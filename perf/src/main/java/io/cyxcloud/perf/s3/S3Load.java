@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -26,7 +27,7 @@ public final class S3Load {
     /** A server that has just started may reject requests or time out under more. */
     private static final int STORE_BYTES_IN_FLIGHT_MAX = 32 << 20;
 
-    private static final int SETUP_ATTEMPTS_MAX = 5;
+    private static final int SETUP_ATTEMPTS_MAX = 20;
     private static final long POLL_MS = 100;
 
     /** Long enough for 1 GiB at 4 MB/s. */
@@ -154,17 +155,24 @@ public final class S3Load {
         return timesMs;
     }
 
-    /** Runs unmeasured operations that must all succeed, and retries those that fail. */
-    private void runAll(
-            String purpose, int concurrency, int count, BenchWorkerPool.Operation operation)
+    /** Runs operations that must all succeed, and retries those that fail. */
+    void runAll(String purpose, int concurrency, long count, BenchWorkerPool.Operation operation)
             throws IOException, InterruptedException {
-        Duration timeout = Duration.ofNanos(REQUEST_NS_MAX);
+        Duration timeout = Duration.ofDays(1);
+        AtomicBoolean hasFailed = new AtomicBoolean();
         Burst burst =
                 run(
                         concurrency,
                         timeout,
                         count,
-                        (session, number) -> retry(operation, session, number));
+                        (session, number) -> {
+                            try {
+                                return !hasFailed.get() && retry(operation, session, number);
+                            } catch (IOException e) {
+                                hasFailed.set(true);
+                                throw e;
+                            }
+                        });
         if (burst.count() < count) {
             Object reason = burst.errors().isEmpty() ? "timeout" : burst.errors();
             throw new IOException("could not " + purpose + " at " + endpoint + ": " + reason);
@@ -178,7 +186,7 @@ public final class S3Load {
             try {
                 return operation.run(session, number);
             } catch (IOException e) {
-                if (attempt == SETUP_ATTEMPTS_MAX) {
+                if (attempt == SETUP_ATTEMPTS_MAX || StoredObjects.isDataLoss(e)) {
                     throw e;
                 }
                 session.reset();
@@ -223,7 +231,7 @@ public final class S3Load {
         return "get-" + payload.sizeBytes() + "/" + index;
     }
 
-    private S3Session session() {
+    S3Session session() {
         return new S3Session(endpoint, BUCKET, signer, InstantSource.system());
     }
 }

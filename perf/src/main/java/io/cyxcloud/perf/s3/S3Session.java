@@ -2,12 +2,14 @@ package io.cyxcloud.perf.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.net.URLEncoder;
 import io.cyxcloud.events.checksum.MessageDigests;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +104,26 @@ final class S3Session implements Closeable {
         if (!check.passes()) {
             throw new S3Failure("wrong bytes", key + " differs from the stored object");
         }
+    }
+
+    /** Returns one page of ListObjectsV2 as XML. The delimiter and the token may be empty. */
+    String list(String prefix, String delimiter, String token) throws IOException {
+        String query =
+                parameter("continuation-token", token)
+                        + parameter("delimiter", delimiter)
+                        + "list-type=2&prefix="
+                        + URLEncoder.encode(prefix, UTF_8);
+        return request(
+                "GET",
+                bucketPath,
+                query,
+                new TreeMap<>(),
+                NO_BODY,
+                RequestSigner.sha256(bytes("")));
+    }
+
+    private static String parameter(String name, String value) {
+        return value.isEmpty() ? "" : name + "=" + URLEncoder.encode(value, UTF_8) + "&";
     }
 
     /** Deletes up to 1,000 objects in one request. Missing objects count as deleted. */
@@ -227,10 +249,21 @@ final class S3Session implements Closeable {
 
     /** Returns the S3 error code in an XML error response, or an empty string. */
     static String errorCode(CharSequence response) {
-        String text = response.toString();
-        int start = text.indexOf("<Code>");
-        int end = text.indexOf("</Code>", start + 1);
-        return start < 0 || end < 0 ? "" : text.substring(start + "<Code>".length(), end);
+        return elements(response.toString(), "Code").stream().findFirst().orElse("");
+    }
+
+    /** Returns the raw contents of the XML elements with a name. */
+    static List<String> elements(String xml, String name) {
+        String open = "<" + name + ">";
+        String close = "</" + name + ">";
+        List<String> contents = new ArrayList<>();
+        for (int end = xml.indexOf(close); end >= 0; end = xml.indexOf(close, end + 1)) {
+            int start = xml.lastIndexOf(open, end);
+            if (start >= 0) {
+                contents.add(xml.substring(start + open.length(), end));
+            }
+        }
+        return contents;
     }
 
     private static void append(StringBuilder text, ByteBuffer part) throws IOException {
