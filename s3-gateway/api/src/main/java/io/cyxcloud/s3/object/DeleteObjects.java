@@ -37,8 +37,14 @@ public final class DeleteObjects implements OperationHandler {
     private static final int KEYS_MAX = 1000;
     private static final int DOCUMENT_BYTES_MAX = 2 << 20;
 
-    /** The maximum number of concurrent delete commands per request. */
-    private static final int COMMANDS_IN_FLIGHT_MAX = 32;
+    /** The concurrent delete commands that a request may always have. */
+    private static final int OWN_COMMANDS_MAX = 32;
+
+    /**
+     * Further commands, for all requests together. Concurrent commands share a sync of the log, but
+     * other writes wait behind them.
+     */
+    private static final Semaphore SHARED_COMMANDS = new Semaphore(512);
 
     /** The outcome for one key. A null error means success. */
     private record Outcome(
@@ -72,11 +78,11 @@ public final class DeleteObjects implements OperationHandler {
     }
 
     private static List<Outcome> deleteAll(S3Call call, BucketId bucket, List<XmlElement> objects) {
-        Semaphore permits = new Semaphore(COMMANDS_IN_FLIGHT_MAX);
+        Semaphore own = new Semaphore(OWN_COMMANDS_MAX);
         List<Future<Outcome>> running = new ArrayList<>(objects.size());
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (XmlElement object : objects) {
-                permits.acquireUninterruptibly();
+                Semaphore permits = acquire(own);
                 running.add(
                         threads.submit(() -> {
                             try {
@@ -88,6 +94,15 @@ public final class DeleteObjects implements OperationHandler {
             }
         }
         return running.stream().map(DeleteObjects::outcome).toList();
+    }
+
+    /** Takes a permit, and returns the semaphore that it came from. */
+    private static Semaphore acquire(Semaphore own) {
+        if (SHARED_COMMANDS.tryAcquire()) {
+            return SHARED_COMMANDS;
+        }
+        own.acquireUninterruptibly();
+        return own;
     }
 
     private static Outcome outcome(Future<Outcome> done) {
