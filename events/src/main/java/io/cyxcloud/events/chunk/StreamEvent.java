@@ -3,6 +3,7 @@ package io.cyxcloud.events.chunk;
 import io.cyxcloud.events.object.PackShape;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.FoldSettings;
 import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.events.value.OwnerId;
@@ -201,12 +202,19 @@ public sealed interface StreamEvent {
      *     newer
      * @param disks failed and offline disks, sorted
      * @param draining draining disks, sorted; a failed draining disk is in both lists
+     * @param members all disks of the cluster map, for their locations
      */
-    record DisksDown(long epoch, List<DiskId> disks, long atMs, List<DiskId> draining)
+    record DisksDown(
+            long epoch,
+            List<DiskId> disks,
+            long atMs,
+            List<DiskId> draining,
+            List<DiskInfo> members)
             implements StreamEvent {
         public DisksDown {
             disks = List.copyOf(disks);
             draining = List.copyOf(draining);
+            members = List.copyOf(members);
         }
     }
 }

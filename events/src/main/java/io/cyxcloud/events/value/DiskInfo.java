@@ -1,5 +1,10 @@
 package io.cyxcloud.events.value;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,5 +59,17 @@ public record DiskInfo(
     /** Returns whether the disk is being drained, regardless of its observed health. */
     public boolean isDraining() {
         return hasAdminState(AdminStateKind.DRAIN);
+    }
+
+    /** Returns the disks that are in only one of two lists, or whose location differs. */
+    public static Set<DiskId> moved(List<DiskInfo> before, List<DiskInfo> after) {
+        Map<DiskId, DiskLocation> moved = new HashMap<>();
+        before.forEach(disk -> moved.put(disk.id(), disk.location()));
+        for (DiskInfo disk : after) {
+            if (!moved.remove(disk.id(), disk.location())) {
+                moved.put(disk.id(), disk.location());
+            }
+        }
+        return new TreeSet<>(moved.keySet());
     }
 }

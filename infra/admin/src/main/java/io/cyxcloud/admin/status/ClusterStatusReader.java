@@ -71,7 +71,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     /** How long a running process waits when nobody waits for it. */
     public static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /** The oldest chunk count that stands in for one in progress, which can take a minute. */
+    /** The oldest chunk count that stands in for one that waits for a busy fold. */
     private static final long COUNT_AGE_MS_MAX = 600_000;
 
     /** Ten heartbeats. A disk that is silent for longer is shown with its cluster map data only. */
@@ -110,7 +110,7 @@ public final class ClusterStatusReader implements AutoCloseable {
                         HealthVerdict.HEALTHY);
     }
 
-    private record Count(List<ChunkCount> chunks, long atMs, long epoch) {}
+    private record Count(List<ChunkCount> chunks, boolean recounting, long atMs, long epoch) {}
 
     private final CyxConfig config;
     private final KafkaAccess kafka;
@@ -135,7 +135,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     /**
      * Creates a reader, which connects on first use.
      *
-     * @param patience how long each part is tried; counts take about ten microseconds per chunk
+     * @param patience how long each part is tried
      * @param findings returns the faults that this process knows without the log; must not block
      */
     public ClusterStatusReader(
@@ -266,7 +266,8 @@ public final class ClusterStatusReader implements AutoCloseable {
                 nowMs,
                 nodes.map(),
                 nodes.disks(countAgeMs),
-                count.map(one -> RedundancySummary.of(one.chunks(), countAgeMs)).orElse(null),
+                count.map(one -> RedundancySummary.of(one.chunks(), countAgeMs, one.recounting()))
+                        .orElse(null),
                 totals.orElse(null),
                 pending.orElse(null),
                 folded.repairs(),
@@ -434,8 +435,7 @@ public final class ClusterStatusReader implements AutoCloseable {
         ClusterMap layout = map.start().get();
         long startMs = System.currentTimeMillis();
         var counted = from.counts().chunks(from.chunkPartitions(), layout.disks());
-        long atMs = Math.min(startMs, System.currentTimeMillis() - counted.ageMs());
-        return new Count(counted.counts(), atMs, layout.epoch());
+        return new Count(counted.counts(), counted.recounting(), startMs, layout.epoch());
     }
 
     private boolean isCurrent(Count count) {

@@ -6,7 +6,6 @@ import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
-import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.MetadataQuery;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindAlerts;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
@@ -27,16 +26,11 @@ import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/**
- * Queries partition owners for row counts. Owners count on demand, and spend at most a tenth of
- * their time counting. Calls block. Thread-safe.
- */
+/** Queries partition owners for row counts. Calls block. Thread-safe. */
 public final class StateCounts implements AutoCloseable {
     private static final int PAGE_JOBS = 500;
 
@@ -62,30 +56,21 @@ public final class StateCounts implements AutoCloseable {
     }
 
     /**
-     * The counts of all partitions. Several entries may be of the same kind.
-     *
-     * @param ageMs the age of the oldest count
-     */
-    public record Counted<C>(List<C> counts, long ageMs) {
-        public Counted {
-            counts = List.copyOf(counts);
-        }
-    }
-
-    /**
      * Returns chunk counts by shard availability, and the failures of these disks that they
-     * survive.
+     * survive. Several entries may be of the same kind.
      *
      * @throws io.cyxcloud.placement.api.MetadataUnavailableException if a partition does not
      *     respond within the deadline
      */
-    public Counted<ChunkCount> chunks(int partitionCount, List<DiskInfo> disks) {
-        return queryAllPartitions(
-                partitionCount,
-                partition -> new FindChunkCounts(partition, disks),
-                ChunkCountsResponse.class,
-                ChunkCountsResponse::counts,
-                ChunkCountsResponse::ageMs);
+    public ChunkCountsResponse chunks(int partitionCount, List<DiskInfo> disks) {
+        List<ChunkCountsResponse> all =
+                queryAllPartitions(
+                        partitionCount,
+                        partition -> new FindChunkCounts(partition, disks),
+                        ChunkCountsResponse.class);
+        return new ChunkCountsResponse(
+                all.stream().flatMap(one -> one.counts().stream()).toList(),
+                all.stream().anyMatch(ChunkCountsResponse::recounting));
     }
 
     /**
@@ -95,14 +80,9 @@ public final class StateCounts implements AutoCloseable {
      *     respond within the deadline
      */
     public StoredSize objects(int partitionCount) {
-        return queryAllPartitions(
-                        partitionCount,
-                        FindObjectCounts::new,
-                        StoredSizeResponse.class,
-                        response -> List.of(response.size()),
-                        _ -> 0)
-                .counts()
+        return queryAllPartitions(partitionCount, FindObjectCounts::new, StoredSizeResponse.class)
                 .stream()
+                .map(StoredSizeResponse::size)
                 .reduce(StoredSize.NONE, StoredSize::plus);
     }
 
@@ -168,11 +148,9 @@ public final class StateCounts implements AutoCloseable {
         return queryAllPartitions(
                         partitionCount,
                         partition -> new FindAlerts(table, partition),
-                        AlertsResponse.class,
-                        AlertsResponse::alerts,
-                        _ -> 0)
-                .counts()
+                        AlertsResponse.class)
                 .stream()
+                .flatMap(response -> response.alerts().stream())
                 .distinct()
                 .toList();
     }
@@ -182,21 +160,14 @@ public final class StateCounts implements AutoCloseable {
         client.close();
     }
 
-    private <A extends MetadataResponse, C> Counted<C> queryAllPartitions(
-            int partitionCount,
-            IntFunction<MetadataQuery> query,
-            Class<A> responseType,
-            Function<A, List<C>> counts,
-            ToLongFunction<A> ageMs) {
+    private <A extends MetadataResponse> List<A> queryAllPartitions(
+            int partitionCount, IntFunction<MetadataQuery> query, Class<A> responseType) {
         Deadline until = Deadline.in(deadline);
         List<Supplier<A>> calls = new ArrayList<>();
         for (int i = 0; i < partitionCount; i++) {
             int partition = i;
             calls.add(() -> client.query(query.apply(partition), responseType, until));
         }
-        List<A> responses = client.inParallel(calls, until);
-        return new Counted<>(
-                responses.stream().map(counts).flatMap(List::stream).toList(),
-                responses.stream().mapToLong(ageMs).max().orElse(0));
+        return client.inParallel(calls, until);
     }
 }

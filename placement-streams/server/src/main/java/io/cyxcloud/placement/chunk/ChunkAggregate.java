@@ -10,7 +10,10 @@ import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.OnDemandPunctuator;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.SystemBucket;
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.chunk.core.ChunkDecider;
 import io.cyxcloud.placement.chunk.core.ChunkDecision;
 import io.cyxcloud.placement.chunk.core.GarbageDecider;
@@ -18,6 +21,7 @@ import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.chunk.core.GenerationDecider;
 import io.cyxcloud.placement.chunk.core.StreamFold;
 import io.cyxcloud.placement.chunk.core.UnavailableDisks;
+import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.StreamPhase;
 import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.runtime.Aggregate;
@@ -94,7 +98,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
                                 RecordDecoder.strict(
                                         Topics.STREAM_EVENTS, limits::chunkPartitionCount),
                                 (event, _) -> change(() -> fold(event), List::of)));
-        this.tables = new ChunkTables(context.rows());
+        this.tables = new ChunkTables(context.rows(), this::chunkWritten);
         this.watermarks = new ObjectWatermarks(tables, limits.garbage());
         this.references = new ReceivedReferences(context.rows(), context.evidence());
         this.disks = new DiskScanner(tables, scannedChunksPerStepMax);
@@ -143,6 +147,15 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
         return !isDeletionHeld() && StreamFold.isGarbage(stream, logMs, limits());
     }
 
+    @Override
+    public ChunkCountsResponse counts(List<DiskInfo> located, long wallClockMs) {
+        return new ChunkCountQuery(tables, this, quorums.inFlight(wallClockMs)).run(located, logMs);
+    }
+
+    private void chunkWritten(ChunkId chunk, ChunkRow row) {
+        quorums.watch(chunk, row);
+    }
+
     private Change<Void> decidePlacement(PlacementEvent event, InputRecord at) {
         return change(
                 event instanceof PlacementEvent.Reencoding step
@@ -182,7 +195,6 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
                 }
                 if (!after.equals(row)) {
                     tables.replace(ofStream.stream(), before, after);
-                    quorums.streamChanged(ofStream.stream(), before, after);
                 }
             }
         }
@@ -250,7 +262,6 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
 
     private void store(ChunkDecision decision) {
         tables.store(decision);
-        quorums.decided(decision);
         StreamRow stream = decision.stream() == null ? null : decision.stream().after();
         if (stream != null && (stream.pack() != null || stream.reencoded() != null)) {
             trims.applyTo(decision.chunk().stream()); // Its due time may have changed.

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * other or to the background steps, so a replay may differ from the live store in:
  *
  * <ul>
- *   <li>the progress of garbage sweeps and disk scans, including deletions and tombstones;
+ *   <li>the progress of garbage sweeps and disk scans, including deletions, tombstones and
+ *       counters;
  *   <li>streams without a known placement, whose lease starts at a sweep;
  *   <li>the times from which a pack is compacted or deleted;
  *   <li>the disks of a re-encoded stream, which include those of its deleted chunks;
@@ -34,7 +35,7 @@ final class ChunkDigestFilter implements DigestFilter {
             case 'c' -> chunk(row);
             case 't' -> stream(row);
             case 'C' -> CopyKeys.removedMs(key) == 0 ? row : null;
-            case 0, 'D', 'E', 'F', 'G', 'h', 'q', 'w', 'P', 'W' -> null;
+            case 0, 'D', 'E', 'F', 'G', 'd', 'h', 'n', 'q', 'u', 'w', 'P', 'W' -> null;
             default -> row;
         };
     }
@@ -43,7 +44,8 @@ final class ChunkDigestFilter implements DigestFilter {
         ChunkRow row = ChunkView.CHUNK.decode(bytes);
         return row.released() || row.shape() == null
                 ? null
-                : ChunkView.CHUNK.encode(row.withEmittedHealth(null).withOverdue(false));
+                : ChunkView.CHUNK.encode(
+                        row.withEmittedHealth(null).withOverdue(false).withLevel(0));
     }
 
     private static byte @Nullable [] stream(byte[] bytes) {

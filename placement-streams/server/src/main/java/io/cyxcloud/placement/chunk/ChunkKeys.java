@@ -22,12 +22,15 @@ import org.apache.kafka.common.utils.Bytes;
  * 'T'  partition(4)                               latest history trim of an object partition
  * 'W'                                             a scan for trimmed streams is pending; no value
  * 'c'  stream(16) index(4)                        chunk
+ * 'd'  disk                                       counter of the disk's shards to replace
  * 'f'  partition(4)                               watermark of an object partition
  * 'g'                                             down and draining disks
  * 'h'  escaped-disk stream(16)                    index of streams with a current, former or
  *                                                 planned shard on the disk; no value
+ * 'n'  coding                                     counters of chunks by level
  * 'q'  due(8) stream(16)                          index of streams by due time; no value
  * 't'  stream(16)                                 stream
+ * 'u'  disk                                       the scan in 'w' changes levels; 1 if only those
  * 'w'  disk                                       position of the scan over the disk's chunks
  * </pre>
  */
@@ -105,6 +108,14 @@ final class ChunkKeys {
 
     static Bytes diskScan(DiskId disk) {
         return new KeyBuilder('w').text(disk.value()).key();
+    }
+
+    static Bytes recount(DiskId disk) {
+        return new KeyBuilder('u').text(disk.value()).key();
+    }
+
+    static Bytes shardsToReplace(DiskId disk) {
+        return new KeyBuilder('d').text(disk.value()).key();
     }
 
     /** Extracts the disk id from a disk scan key. */

@@ -1,10 +1,13 @@
 package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.chunk.core.StreamFold;
 import io.cyxcloud.placement.chunk.core.UnavailableDisks;
 import io.cyxcloud.placement.row.StreamRow;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a chunk partition that its view cannot read from the rows. */
@@ -20,6 +23,9 @@ public interface ChunkStatus {
      * Call it between commands.
      */
     boolean isSwept();
+
+    /** See {@link ChunkView#counts}. Call it within an atomic read of the partition. */
+    ChunkCountsResponse counts(List<DiskInfo> located, long wallClockMs);
 
     /** Returns whether garbage collection will release the stream. Thread-safe. */
     boolean isGarbage(StreamRow stream);

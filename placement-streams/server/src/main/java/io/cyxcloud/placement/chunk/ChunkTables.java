@@ -3,13 +3,18 @@ package io.cyxcloud.placement.chunk;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.chunk.core.ChunkDecision;
+import io.cyxcloud.placement.chunk.core.ChunkLevels;
 import io.cyxcloud.placement.chunk.core.ChunkState;
 import io.cyxcloud.placement.chunk.core.ChunkState.Chunk;
+import io.cyxcloud.placement.chunk.core.CommittedChunks;
 import io.cyxcloud.placement.chunk.core.PackFold;
 import io.cyxcloud.placement.chunk.core.RemnantRules;
+import io.cyxcloud.placement.chunk.core.StreamFold;
+import io.cyxcloud.placement.chunk.core.UnavailableDisks;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.DisksDownRow;
 import io.cyxcloud.placement.row.ScanCursorRow;
@@ -25,12 +30,13 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the chunks and streams of one partition in {@link Rows}, with stream indexes by due time
- * and by disk.
+ * and by disk. Every chunk row is written by {@link #write}, which keeps the {@link ChunkCounters}.
  */
 final class ChunkTables implements ChunkState {
     static final AvroCodec<StreamRow> STREAM = AvroCodec.strict(StreamRow.class);
@@ -41,6 +47,9 @@ final class ChunkTables implements ChunkState {
     private static final List<CompactionReason> REASONS = List.of(CompactionReason.values());
 
     private final Rows rows;
+    private final BiConsumer<ChunkId, ChunkRow> onWrite;
+    private ChunkLevels levels = new ChunkLevels(List.of());
+    private UnavailableDisks unavailable = UnavailableDisks.NONE;
 
     /**
      * A lower bound on all due times. Scans start here to avoid skipping the same deleted entries
@@ -48,8 +57,24 @@ final class ChunkTables implements ChunkState {
      */
     private long dueFromMs;
 
+    /** Opens the tables for reading. */
     ChunkTables(Rows rows) {
+        this(rows, (_, _) -> {});
+    }
+
+    ChunkTables(Rows rows, BiConsumer<ChunkId, ChunkRow> onWrite) {
         this.rows = rows;
+        this.onWrite = onWrite;
+    }
+
+    ChunkCounters counters() {
+        return new ChunkCounters(rows);
+    }
+
+    /** Sets the disks from which the levels of later writes follow. */
+    void countWith(List<DiskInfo> members, UnavailableDisks current) {
+        levels = new ChunkLevels(members);
+        unavailable = current;
     }
 
     @Override
@@ -70,10 +95,47 @@ final class ChunkTables implements ChunkState {
         if (row == null) {
             return;
         }
-        if (row.released() && row.holders().isEmpty()) {
+        ChunkRow before = chunk(chunk);
+        // The level remembers the commit, which saves a read of the stream for each shard event.
+        boolean isCommitted =
+                (before != null && ChunkLevels.isUnconfirmed(before))
+                        ? ChunkLevels.isAwaited(before.level())
+                        : ChunkLevels.isUnconfirmed(row)
+                                && StreamFold.committedChunks(
+                                                chunk.stream(), stream(chunk.stream()))
+                                        .contains(chunk.index());
+        write(chunk, before == null ? ChunkRow.EMPTY : before, row, isCommitted);
+    }
+
+    /** Updates the level of a stored row. */
+    void recount(ChunkId chunk, ChunkRow row) {
+        write(chunk, row, row, ChunkLevels.isAwaited(row.level()));
+    }
+
+    private void write(ChunkId chunk, ChunkRow before, ChunkRow row, boolean isCommitted) {
+        ChunkRow after = row.withLevel(levels.of(row, unavailable, isCommitted));
+        if (after.equals(before)) {
+            return;
+        }
+        if (after.released() && after.holders().isEmpty()) {
             rows.drop(key(chunk));
         } else {
-            rows.put(ChunkView.CHUNK, key(chunk), row);
+            rows.put(ChunkView.CHUNK, key(chunk), after);
+        }
+        counters().replace(before, after);
+        onWrite.accept(chunk, after);
+    }
+
+    /** Visits the committed chunks that are {@link ChunkLevels#isUnconfirmed}. */
+    void forEachUnconfirmed(
+            StreamId stream, CommittedChunks committed, BiConsumer<ChunkId, ChunkRow> visitor) {
+        if (committed.count() == 0) {
+            return;
+        }
+        for (Chunk chunk : chunks(stream, committed.first(), committed.count())) {
+            if (committed.contains(chunk.index()) && ChunkLevels.isUnconfirmed(chunk.row())) {
+                visitor.accept(new ChunkId(stream, chunk.index()), chunk.row());
+            }
         }
     }
 
@@ -126,6 +188,11 @@ final class ChunkTables implements ChunkState {
         if (isKeptPack(before) || isKeptPack(after)) {
             replacePack(stream, before, after);
         }
+        // A chunk that stops being committed is about to be released, which ends its counting.
+        CommittedChunks committed = StreamFold.committedChunks(stream, after);
+        if (!committed.equals(StreamFold.committedChunks(stream, before))) {
+            forEachUnconfirmed(stream, committed, (chunk, row) -> write(chunk, row, row, true));
+        }
         if (after == null) {
             rows.drop(ChunkKeys.stream(stream));
         } else if (!after.equals(before)) {
@@ -171,18 +238,18 @@ final class ChunkTables implements ChunkState {
         return nowMs > 0 && dueFromMs <= nowMs;
     }
 
-    /**
-     * Returns whether a stream is due at {@code nowMs}. Unlike {@link #due}, it changes nothing.
-     */
+    /** Returns whether a stream is due at {@code nowMs}. */
     boolean hasDue(long nowMs) {
-        List<Bytes> first = new ArrayList<>();
-        if (mayHaveDue(nowMs)) {
-            rows.scan(
-                    ChunkKeys.dueBefore(dueFromMs),
-                    ChunkKeys.dueBefore(nowMs + 1),
-                    (key, _) -> !first.add(key));
-        }
-        return !first.isEmpty();
+        return mayHaveDue(nowMs) && !peekDue(nowMs, 1).isEmpty();
+    }
+
+    /** Like {@link #due}, but changes nothing. */
+    List<StreamId> peekDue(long nowMs, int countMax) {
+        return rows.list(
+                ChunkKeys.dueBefore(dueFromMs),
+                ChunkKeys.dueBefore(nowMs + 1),
+                countMax,
+                (key, _) -> ChunkKeys.dueStream(key));
     }
 
     /** Returns the streams that are due at {@code nowMs}, most overdue first. */
@@ -251,6 +318,23 @@ final class ChunkTables implements ChunkState {
 
     void dropScan(DiskId disk) {
         rows.drop(ChunkKeys.diskScan(disk));
+        if (isRecounting(disk)) {
+            rows.drop(ChunkKeys.recount(disk));
+        }
+    }
+
+    /** Notes that the levels of a disk's chunks are outdated until its scan ends. */
+    void startRecount(DiskId disk, boolean isOnlyRecount) {
+        rows.putBytes(ChunkKeys.recount(disk), new byte[] {(byte) (isOnlyRecount ? 1 : 0)});
+    }
+
+    boolean isOnlyRecounting(DiskId disk) {
+        byte[] row = rows.findBytes(ChunkKeys.recount(disk));
+        return row != null && row[0] == 1;
+    }
+
+    boolean isRecounting(DiskId disk) {
+        return rows.findBytes(ChunkKeys.recount(disk)) != null;
     }
 
     @Nullable WatermarkRow watermark(int objectPartition) {

@@ -6,12 +6,12 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindCodedStreams;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPackMembers;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPacks;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindSharedPurges;
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.CodedStreamsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.GenerationsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.HeldShardsResponse;
@@ -25,7 +25,6 @@ import io.cyxcloud.placement.chunk.core.RemnantRules;
 import io.cyxcloud.placement.chunk.core.UnavailableDisks;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.StreamRow;
-import io.cyxcloud.placement.runtime.CachedRowCounter;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.PartitionDigester;
 import io.cyxcloud.placement.runtime.PartitionView;
@@ -48,16 +47,12 @@ public final class ChunkView implements PartitionView {
     private final Rows rows;
     private final ChunkStatus status;
     private final PartitionDigester digests;
-    private final CachedRowCounter<List<ChunkCount>> counts;
 
     /**
      * A purge waits for the packs with a member that was removed before this time, Unix ms. It only
      * schedules the packer, and the purge repeats its query, so it need not be stored.
      */
     private volatile long purgedMs;
-
-    /** The fold does not know where the disks are, so the queries for counts supply that. */
-    private volatile List<DiskInfo> disks = List.of();
 
     /**
      * Creates a view.
@@ -77,9 +72,6 @@ public final class ChunkView implements PartitionView {
         this.digests =
                 new PartitionDigester(
                         MetadataTable.CHUNKS, open, rows, new ChunkDigestFilter(), status::isSwept);
-        this.counts =
-                new CachedRowCounter<>(
-                        open, rows, 'c', () -> new ChunkRowCounter(rows, status, disks));
     }
 
     @Override
@@ -100,12 +92,13 @@ public final class ChunkView implements PartitionView {
         return digests;
     }
 
-    /** Returns the counter of this partition's chunks. Later scans use these disks, if any. */
-    public CachedRowCounter<List<ChunkCount>> counts(List<DiskInfo> located) {
-        if (!located.isEmpty()) {
-            disks = located;
-        }
-        return counts;
+    /**
+     * Returns the chunk counts at a Unix time, at a cost that does not depend on their number.
+     *
+     * @param located the disks with their locations; if empty, those that the partition knows
+     */
+    public ChunkCountsResponse counts(List<DiskInfo> located, long wallClockMs) {
+        return open.readAtomically(() -> status.counts(located, wallClockMs));
     }
 
     /**

@@ -2,19 +2,22 @@ package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.chunk.core.ChunkDecision;
 import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
-import io.cyxcloud.placement.chunk.core.ChunkState.Chunk;
+import io.cyxcloud.placement.chunk.core.ChunkLevels;
 import io.cyxcloud.placement.chunk.core.CommittedChunks;
 import io.cyxcloud.placement.chunk.core.GarbageDecider;
 import io.cyxcloud.placement.chunk.core.StreamFold;
 import io.cyxcloud.placement.row.ChunkRow;
-import io.cyxcloud.placement.row.StreamRow;
+import io.cyxcloud.placement.row.ChunkShape;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +28,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A commit often overtakes the acknowledgements, so the waiting chunks are kept in memory, where
  * they cost no record. A task that opens finds them again by scanning the streams whose check is
- * still to come. The wall clock only brings that check forward: once it is due in log time, a
- * replay has the same rows.
+ * still to come, until it has as many as the counters say. The wall clock only brings that check
+ * forward: once it is due in log time, a replay has the same rows.
  *
- * <p>Confined to the task's thread.
+ * <p>Confined to the task's thread, except for {@link #inFlight}. The monitor guards changes of
+ * {@link #waiting}.
  */
 final class QuorumWatch {
     /** The acknowledgements of a running write reach the log within this time. */
-    static final long ACKNOWLEDGEMENT_MS_MAX = 10_000;
+    private static final long ACKNOWLEDGEMENT_MS_MAX = 10_000;
 
     /** A longer gap between steps is a stall or a clock jump, in which nothing was folded. */
     private static final long STEP_MS_MAX = 2_000;
@@ -48,8 +52,11 @@ final class QuorumWatch {
     private final ChunkTables tables;
     private final ChunkStatus status;
 
-    /** The {@link #watchedMs} at which each chunk began to wait, oldest first. */
-    private final SequencedMap<ChunkId, Long> waiting = new LinkedHashMap<>();
+    /** The {@link #watchedMs} at which a chunk began to wait, and when it was placed. */
+    private record Wait(long sinceMs, long placedMs) {}
+
+    /** Oldest first. */
+    private final SequencedMap<ChunkId, Wait> waiting = new LinkedHashMap<>();
 
     /** The end of the part of the due index that is still to scan; null if there is none. */
     private @Nullable Bytes scanEnd = INDEX_END;
@@ -73,31 +80,24 @@ final class QuorumWatch {
         return scanEnd != null;
     }
 
-    /** Notes a stored change of a stream's row, which may be a commit. */
-    void streamChanged(StreamId stream, @Nullable StreamRow before, StreamRow after) {
-        CommittedChunks committed = StreamFold.committedChunks(stream, after);
-        if (!committed.equals(StreamFold.committedChunks(stream, before))) {
-            watch(stream, committed);
+    /** Notes the stored row of a chunk. */
+    synchronized void watch(ChunkId chunk, ChunkRow row) {
+        ChunkShape shape = row.shape();
+        if (shape == null || !ChunkLevels.isAwaited(row.level())) {
+            waiting.remove(chunk);
+        } else if (waiting.size() < WAITING_MAX) {
+            waiting.putIfAbsent(chunk, new Wait(watchedMs, shape.placedMs()));
+        } else {
+            scanEnd = INDEX_END;
         }
     }
 
-    /** Notes a stored decision, which may bring a quorum, or a placement after its commit. */
-    void decided(ChunkDecision decision) {
-        ChunkId chunk = decision.chunk();
-        ChunkDecision.StreamChange change = decision.stream();
-        StreamRow stream = change == null ? null : change.after();
-        if (change != null && stream != null) {
-            streamChanged(chunk.stream(), change.before(), stream);
-        }
-        ChunkRow row = decision.row();
-        if (row == null) {
-            return;
-        }
-        if (!ChunkHealthEvaluator.awaitsQuorum(row)) {
-            waiting.remove(chunk);
-        } else if (StreamFold.committedChunks(chunk.stream(), stream).contains(chunk.index())) {
-            add(chunk);
-        }
+    /** Returns the waiting chunks whose acknowledgements are not late yet. */
+    synchronized Set<ChunkId> inFlight(long wallClockMs) {
+        return waiting.entrySet().stream()
+                .filter(wait -> wallClockMs - wait.getValue().placedMs() < ACKNOWLEDGEMENT_MS_MAX)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /** Notes the age of a folded shard event. After an old one, more may be in the log already. */
@@ -107,8 +107,9 @@ final class QuorumWatch {
 
     /** Advances the scan by one step. It begins with the last writes, which a crash affects. */
     void scan(long wallClockMs) {
-        if (wallClockMs == Long.MAX_VALUE) {
-            scanEnd = null; // An offline replay has no clock.
+        // An offline replay has no clock.
+        if (scanEnd == null || wallClockMs == Long.MAX_VALUE || awaitedCount() == waiting.size()) {
+            scanEnd = null;
             return;
         }
         // Later entries are deletions. The factor allows for a clock that is behind the log's.
@@ -121,14 +122,14 @@ final class QuorumWatch {
                 StreamId stream = ChunkKeys.dueStream(key);
                 CommittedChunks committed =
                         StreamFold.committedChunks(stream, tables.stream(stream));
-                watch(stream, committed);
+                tables.forEachUnconfirmed(stream, committed, this::watch);
                 budget -= 1 + committed.count();
             }
         }
     }
 
     /** Returns the decisions that declare the chunks overdue that have waited long enough. */
-    List<ChunkDecision> step(long wallClockMs) {
+    synchronized List<ChunkDecision> step(long wallClockMs) {
         if (!isCatchingUp) {
             watchedMs += Math.clamp(wallClockMs - lastStepMs, 0, STEP_MS_MAX);
         }
@@ -136,9 +137,9 @@ final class QuorumWatch {
         isCatchingUp = false;
         List<ChunkDecision> decisions = new ArrayList<>();
         for (int i = 0; i < CHUNKS_PER_STEP_MAX && !waiting.isEmpty(); i++) {
-            Map.Entry<ChunkId, Long> oldest = waiting.firstEntry();
+            Map.Entry<ChunkId, Wait> oldest = waiting.firstEntry();
             // A chunk may have begun to wait just before the end of its first step.
-            if (watchedMs - oldest.getValue() < ACKNOWLEDGEMENT_MS_MAX + STEP_MS_MAX) {
+            if (watchedMs - oldest.getValue().sinceMs() < ACKNOWLEDGEMENT_MS_MAX + STEP_MS_MAX) {
                 break;
             }
             ChunkId chunk = oldest.getKey();
@@ -153,23 +154,11 @@ final class QuorumWatch {
         return decisions;
     }
 
-    private void watch(StreamId stream, CommittedChunks committed) {
-        if (committed.count() == 0) {
-            return;
-        }
-        for (Chunk chunk : tables.chunks(stream, committed.first(), committed.count())) {
-            if (committed.contains(chunk.index())
-                    && ChunkHealthEvaluator.awaitsQuorum(chunk.row())) {
-                add(new ChunkId(stream, chunk.index()));
-            }
-        }
-    }
-
-    private void add(ChunkId chunk) {
-        if (waiting.size() < WAITING_MAX) {
-            waiting.putIfAbsent(chunk, watchedMs);
-        } else {
-            scanEnd = INDEX_END;
-        }
+    private long awaitedCount() {
+        return tables.counters().chunks().stream()
+                .filter(one -> ChunkLevels.isAwaited(one.level()))
+                .filter(one -> !one.coding().equals(ChunkCoding.UNKNOWN))
+                .mapToLong(one -> one.sum().count())
+                .sum();
     }
 }

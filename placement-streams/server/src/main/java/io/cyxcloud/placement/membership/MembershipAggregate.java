@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Turns heartbeats, admin commands and timeouts into disk events and cluster maps, and broadcasts
- * the down and draining disks to every chunk partition. Confined to the task's thread.
+ * the disks' availability and locations to every chunk partition. Confined to the task's thread.
  *
  * <p>This aggregate is the cluster's failure detector, so it reads the wall clock and keeps
  * liveness in memory. Its decisions enter the log as facts. The store holds the latest cluster map
@@ -201,12 +201,14 @@ public final class MembershipAggregate implements Aggregate<Void> {
                         map.epoch(),
                         ids(map, disk -> !disk.health().shardsAvailable()),
                         nowMs,
-                        ids(map, DiskInfo::isDraining));
+                        ids(map, DiskInfo::isDraining),
+                        map.disks());
         DisksDown previous = lastDisksDown;
         boolean unchanged =
                 previous != null
                         && current.disks().equals(previous.disks())
                         && current.draining().equals(previous.draining())
+                        && DiskInfo.moved(previous.members(), current.members()).isEmpty()
                         && nowMs - previous.atMs() < DISKS_DOWN_REPUBLISH_MS;
         if (map.epoch() == 0 || unchanged) {
             return List.of();

@@ -61,7 +61,6 @@ import io.cyxcloud.placement.api.query.MetadataResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.AlertsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketOutcomeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketResponse;
-import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunksResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.DeletedVersionResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.DeletionTimesResponse;
@@ -520,14 +519,12 @@ public final class QueryService implements MetadataRoute {
             throws InterruptedException, ExecutionException, TimeoutException {
         ChunkView view = served.chunk(find.partition());
         barrier.awaitCaughtUp(view.shardEvents(), Topics.SHARD_EVENTS, wait);
-        var counted = view.counts(find.disks()).take(wait.deadlineNs());
-        return new ChunkCountsResponse(counted.counts(), counted.ageMs());
+        return view.counts(find.disks(), System.currentTimeMillis());
     }
 
     private MetadataResponse counts(FindObjectCounts find, long deadlineNs)
             throws InterruptedException, TimeoutException {
-        var counted = served.object(find.partition()).counts().take(deadlineNs);
-        return new StoredSizeResponse(counted.counts());
+        return new StoredSizeResponse(served.object(find.partition()).counts().take(deadlineNs));
     }
 
     private MetadataResponse outcomeUnknown(long offset) {

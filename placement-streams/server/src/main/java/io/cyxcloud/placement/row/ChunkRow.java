@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     shards without any event count as missing; reset once there are none and the quorum was
  *     reached
  * @param move the most recently requested shard move, regardless of its outcome; null if none
+ * @param level the redundancy level under which the partition counts the chunk; 0 if it does not
  */
 public record ChunkRow(
         @Nullable ChunkShape shape,
@@ -30,7 +31,8 @@ public record ChunkRow(
         boolean released,
         @Nullable ChunkHealth emittedHealth,
         boolean overdue,
-        @Nullable ShardMove move) {
+        @Nullable ShardMove move,
+        long level) {
     public static final ChunkRow EMPTY = new ChunkRow(null, List.of(), 0, false, null, false);
 
     public ChunkRow {
@@ -48,7 +50,7 @@ public record ChunkRow(
             boolean released,
             @Nullable ChunkHealth emittedHealth,
             boolean overdue) {
-        this(shape, holders, storedMax, released, emittedHealth, overdue, null);
+        this(shape, holders, storedMax, released, emittedHealth, overdue, null, 0);
     }
 
     /** Returns the disks that store a shard, stored one earlier or were assigned one. */
@@ -57,18 +59,24 @@ public record ChunkRow(
     }
 
     public ChunkRow withEmittedHealth(@Nullable ChunkHealth health) {
-        return new ChunkRow(shape, holders, storedMax, released, health, overdue, move);
+        return new ChunkRow(shape, holders, storedMax, released, health, overdue, move, level);
     }
 
     public ChunkRow withHolders(List<ShardHolder> value) {
-        return new ChunkRow(shape, value, storedMax, released, emittedHealth, overdue, move);
+        return new ChunkRow(shape, value, storedMax, released, emittedHealth, overdue, move, level);
     }
 
     public ChunkRow withOverdue(boolean value) {
-        return new ChunkRow(shape, holders, storedMax, released, emittedHealth, value, move);
+        return new ChunkRow(shape, holders, storedMax, released, emittedHealth, value, move, level);
     }
 
     public ChunkRow withMove(ShardMove value) {
-        return new ChunkRow(shape, holders, storedMax, released, emittedHealth, overdue, value);
+        return new ChunkRow(
+                shape, holders, storedMax, released, emittedHealth, overdue, value, level);
+    }
+
+    public ChunkRow withLevel(long value) {
+        return new ChunkRow(
+                shape, holders, storedMax, released, emittedHealth, overdue, move, value);
     }
 }

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.row;
 
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import java.util.List;
 
 /**
@@ -9,12 +10,15 @@ import java.util.List;
  * @param epoch cluster map epoch of this view; 0 before the first update
  * @param disks failed and offline disks, sorted
  * @param draining draining disks, sorted
+ * @param members all disks of the cluster map, for their locations
  */
-public record DisksDownRow(long epoch, List<DiskId> disks, List<DiskId> draining) {
-    public static final DisksDownRow NONE = new DisksDownRow(0, List.of(), List.of());
+public record DisksDownRow(
+        long epoch, List<DiskId> disks, List<DiskId> draining, List<DiskInfo> members) {
+    public static final DisksDownRow NONE = new DisksDownRow(0, List.of(), List.of(), List.of());
 
     public DisksDownRow {
         disks = List.copyOf(disks);
         draining = List.copyOf(draining);
+        members = List.copyOf(members);
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the type of the resulting counts
  */
 public final class CachedRowCounter<C> {
-    /** About 5 ms for chunk rows, which bounds how long closing the partition waits. */
+    /** Bounds how long closing the partition waits. */
     private static final int ROWS_PER_STEP = 500;
 
     private static final int CACHE_TIME_FACTOR = 9;
@@ -32,14 +32,7 @@ public final class CachedRowCounter<C> {
         C counts();
     }
 
-    /**
-     * The result of a count.
-     *
-     * @param ageMs the time since the scan began
-     */
-    public record Counted<C>(C counts, long ageMs) {}
-
-    private record CachedCounts<C>(C counts, long startNs, long untilNs) {}
+    private record CachedCounts<C>(C counts, long untilNs) {}
 
     private final OpenPartition<?> open;
     private final Rows rows;
@@ -64,11 +57,11 @@ public final class CachedRowCounter<C> {
      * @throws NotServedException if the partition was closed
      * @throws TimeoutException if the deadline passes and no scan has ever completed
      */
-    public Counted<C> take(long untilNs) throws InterruptedException, TimeoutException {
+    public C take(long untilNs) throws InterruptedException, TimeoutException {
         CachedCounts<C> last = cached;
         if (last != null && System.nanoTime() - last.untilNs() < 0) {
             open.read(() -> last); // Throws if the partition was closed.
-            return counted(last);
+            return last.counts();
         }
         if (!permit.tryAcquire(untilNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {
             return staleOrTimeout(last);
@@ -76,7 +69,7 @@ public final class CachedRowCounter<C> {
         try {
             CachedCounts<C> concurrent = cached;
             if (concurrent != null && System.nanoTime() - concurrent.untilNs() < 0) {
-                return counted(concurrent);
+                return concurrent.counts();
             }
             CountScan active = scan == null ? new CountScan() : scan;
             scan = active;
@@ -88,26 +81,20 @@ public final class CachedRowCounter<C> {
             scan = null;
             CachedCounts<C> fresh = active.result();
             cached = fresh;
-            return counted(fresh);
+            return fresh.counts();
         } finally {
             permit.release();
         }
     }
 
-    private static <C> Counted<C> staleOrTimeout(@Nullable CachedCounts<C> last)
-            throws TimeoutException {
+    private static <C> C staleOrTimeout(@Nullable CachedCounts<C> last) throws TimeoutException {
         if (last == null) {
             throw new TimeoutException("the first count is still in progress");
         }
-        return counted(last);
-    }
-
-    private static <C> Counted<C> counted(CachedCounts<C> cached) {
-        return new Counted<>(cached.counts(), (System.nanoTime() - cached.startNs()) / 1_000_000);
+        return last.counts();
     }
 
     private final class CountScan {
-        private final long startNs = System.nanoTime();
         private final Tally<C> tally = newTally.get();
         private Bytes next = table;
         private long workedNs;
@@ -130,7 +117,7 @@ public final class CachedRowCounter<C> {
 
         CachedCounts<C> result() {
             return new CachedCounts<>(
-                    tally.counts(), startNs, System.nanoTime() + workedNs * CACHE_TIME_FACTOR);
+                    tally.counts(), System.nanoTime() + workedNs * CACHE_TIME_FACTOR);
         }
     }
 }

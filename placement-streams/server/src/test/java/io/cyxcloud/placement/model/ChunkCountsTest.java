@@ -3,12 +3,27 @@ package io.cyxcloud.placement.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
+import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
+import io.cyxcloud.events.chunk.StreamEvent.DisksDown;
+import io.cyxcloud.events.disk.MembershipCommand.ReportDrainProgress;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
+import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.store.KeyBuilder;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the counts behind {@code status} through the real chunk processor and queries. */
 class ChunkCountsTest {
+    private static final List<DiskId> FIRST_DISK = StreamWrites.DISKS.subList(0, 1);
+
     @Test
     void aCommittedChunkBelowItsQuorumIsNotInFlight(@TempDir Path directory) {
         PackFixture at = new PackFixture(directory);
@@ -45,6 +62,122 @@ class ChunkCountsTest {
         assertThat(at.metadata.chunkCounts(0))
                 .containsExactly(
                         new ChunkCount(ChunkCoding.UNKNOWN, 0, -1, false, 1, 0, List.of()));
+    }
+
+    @Test
+    void aCommitMayOvertakeItsAcknowledgementsForTenSeconds(@TempDir Path directory) {
+        PackFixture at = new PackFixture(directory);
+        at.put("key", acknowledged(at, 2), 0);
+        at.sweep();
+
+        assertThat(counts(at).counts()).singleElement().matches(ChunkCount::settling);
+        at.nowMs += 10_000;
+        assertThat(counts(at).counts()).singleElement().matches(ChunkCount::isDegraded);
+    }
+
+    @Test
+    void theLocationsInAQueryApplyBeforeThePartitionKnowsThem(@TempDir Path directory) {
+        PackFixture at = filled(directory, 1);
+        var disks = StreamWrites.DISKS.stream().map(disk -> inRack(disk, disk.value())).toList();
+
+        assertThat(at.counts.chunks(1, disks).counts().getFirst().domainsSurvived())
+                .containsExactly(0, 2, 2, 2);
+    }
+
+    @Test
+    void countsReadNoChunkAndSayWhenTheyAreBehind(@TempDir Path directory) {
+        PackFixture at = filled(directory, 2_100);
+        long before = at.chunks.store.rowsRead();
+        at.chunks.restart();
+        at.sweep();
+        assertCounts(at, 6, 2_100);
+        assertThat(at.chunks.store.rowsRead() - before).as("also after a restart").isLessThan(50);
+
+        at.streams.append(new DisksDown(1, FIRST_DISK, at.nowMs, List.of(), List.of()), at.nowMs);
+        at.chunks.drain();
+        at.chunks.restart();
+        assertThat(counts(at).recounting()).isTrue();
+        at.chunks.punctuate(at.nowMs);
+        assertCounts(at, 5, 2_100);
+
+        at.sweep();
+        at.sweep();
+        before = at.chunks.store.rowsRead();
+        assertCounts(at, 5, 2_100);
+        assertThat(at.chunks.store.rowsRead() - before).isLessThan(10);
+    }
+
+    @Test
+    void aCounterShowsTheProgressOfADrainButCannotEndIt(@TempDir Path directory) {
+        PackFixture at = filled(directory, 50);
+        at.streams.append(new DisksDown(1, List.of(), at.nowMs, FIRST_DISK, List.of()), at.nowMs);
+        at.sweep();
+        long before = at.chunks.store.rowsRead();
+        assertThat(drainReports(at)).containsOnly(50L);
+        assertThat(at.chunks.store.rowsRead() - before).isLessThan(10);
+
+        var counter = new KeyBuilder('d').text(FIRST_DISK.getFirst().value()).key();
+        assertThat(at.chunks.store.delete(counter)).isNotNull();
+        assertThat(drainReports(at)).containsOnly(50L);
+    }
+
+    @Test
+    void aNewLocationRepeatsNoDeletion(@TempDir Path directory) {
+        PackFixture at = new PackFixture(directory);
+        var shard =
+                new ShardId(new ChunkId(acknowledged(at, 6).streams().getFirst().stream(), 0), 0);
+        DiskId disk = FIRST_DISK.getFirst();
+        at.shardEvents.append(
+                new ShardStored(shard, new DiskId("other"), 100, Bytes.EMPTY, 1), at.nowMs);
+        at.shardEvents.append(new ShardRetired(shard, disk, 1), at.nowMs);
+        var members = List.of(inRack(disk, "r"));
+        at.streams.append(new DisksDown(1, List.of(), at.nowMs, List.of(), members), at.nowMs);
+        assertThat(at.sweep()).isEmpty();
+
+        at.streams.append(
+                new DisksDown(2, StreamWrites.DISKS.subList(1, 2), at.nowMs, List.of(), members),
+                at.nowMs);
+        assertThat(at.sweep()).as("a failure does").hasSize(1);
+    }
+
+    static DiskInfo inRack(DiskId disk, String rack) {
+        return new DiskInfo(
+                disk,
+                new DiskLocation("dc", rack),
+                new DiskEndpoint("h", 1),
+                1,
+                DiskHealth.HEALTHY);
+    }
+
+    private static PackFixture filled(Path directory, int chunkCount) {
+        PackFixture at = new PackFixture(directory);
+        for (int i = 0; i < chunkCount; i++) {
+            var _ = acknowledged(at, 6);
+        }
+        at.sweep();
+        at.sweep();
+        return at;
+    }
+
+    private static List<Long> drainReports(PackFixture at) {
+        for (int step = 0; step < 60; step++) {
+            at.chunks.punctuate(at.nowMs);
+        }
+        return at.chunks.take(Topics.MEMBERSHIP_COMMANDS).stream()
+                .map(report -> ((ReportDrainProgress) report).shardCount())
+                .toList();
+    }
+
+    private static ChunkCountsResponse counts(PackFixture at) {
+        return at.served.chunk(0).counts(List.of(), at.nowMs);
+    }
+
+    private static void assertCounts(PackFixture at, int availableCount, long chunkCount) {
+        ChunkCountsResponse response = counts(at);
+        assertThat(response.recounting()).isFalse();
+        assertThat(response.counts())
+                .extracting(ChunkCount::availableCount, ChunkCount::chunkCount)
+                .containsExactly(tuple(availableCount, chunkCount));
     }
 
     private static Streamed acknowledged(PackFixture at, int shardCount) {

@@ -121,7 +121,7 @@ class ChunkDeterminismTest {
         }
         if (random.nextInt(20) == 0) {
             List<DiskId> down = StreamWrites.DISKS.subList(0, random.nextInt(3));
-            streams.append(new DisksDown(step, down, logMs, List.of()), logMs);
+            streams.append(new DisksDown(step, down, logMs, List.of(), List.of()), logMs);
         }
         streams.append(new ObjectWatermark(0, 1, logMs), logMs);
     }

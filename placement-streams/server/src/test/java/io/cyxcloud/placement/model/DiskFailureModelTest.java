@@ -32,11 +32,13 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.chunk.ChunkAggregate;
+import io.cyxcloud.placement.chunk.CountingScan;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.object.core.Given;
@@ -74,7 +76,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Whenever all input is consumed and no scan is running, the latest event of each chunk must
  * match the model, no event may have been emitted twice, and another interleaving of the logs must
- * yield the same rows.
+ * yield the same rows. The chunk counts must equal those of a scan at any time.
  */
 class DiskFailureModelTest {
     private static final RedundancyScheme SCHEME = RedundancyScheme.RS_4_2;
@@ -128,6 +130,8 @@ class DiskFailureModelTest {
     private Set<DiskId> down = Set.of();
     private Set<DiskId> draining = Set.of();
     private ServedPartitions served = new ServedPartitions();
+    private final List<DiskInfo> members = new ArrayList<>();
+    private final Map<ServedPartitions, CountingScan> scans = new HashMap<>();
     private long nowMs;
 
     /** The expected state of a chunk, independent of the order in which topics are read. */
@@ -243,13 +247,16 @@ class DiskFailureModelTest {
                 collectEvents(task, hint);
                 task.restart();
             }
+            if (step % 25 == 0) {
+                requireNonNull(scans.get(served)).check(hint + " step " + step);
+            }
             if (step % CHECK_INTERVAL_STEPS == 0) {
                 settle(task);
                 collectEvents(task, hint + " step " + step);
                 check(hint + " step " + step);
                 FoldTask replay = task(new ServedPartitions());
                 settle(replay);
-                assertThat(replay.rows("ctqgh").equals(task.rows("ctqgh")))
+                assertThat(replay.rows("ctqghdnu").equals(task.rows("ctqghdnu")))
                         .as(hint + " step " + step)
                         .isTrue();
             }
@@ -265,7 +272,10 @@ class DiskFailureModelTest {
                                 limits,
                                 CHUNKS_PER_STEP_MAX,
                                 here::isStarting,
-                                status -> here.openChunks(0, context.rows(), status));
+                                status -> {
+                                    scans.put(here, new CountingScan(context.rows(), status));
+                                    return here.openChunks(0, context.rows(), status);
+                                });
         return new FoldTask(
                 directory,
                 () ->
@@ -325,6 +335,7 @@ class DiskFailureModelTest {
     }
 
     private void check(String hint) {
+        requireNonNull(scans.get(served)).check(hint);
         model.forEach((id, chunk) -> {
             List<ChunkEvent> all = emitted.getOrDefault(id, List.of());
             List<ChunkEvent> last = latestHealthEvents(all);
@@ -524,8 +535,12 @@ class DiskFailureModelTest {
             nextDraining.add(other);
         }
         draining = Set.copyOf(nextDraining);
+        DiskId moved = disk(random.nextInt(DISKS));
+        members.removeIf(member -> member.id().equals(moved));
+        members.add(ChunkCountsTest.inRack(moved, "r" + random.nextInt(DISKS)));
         streams.append(
-                new DisksDown(step, List.copyOf(now), nowMs, List.copyOf(nextDraining)), nowMs);
+                new DisksDown(step, List.copyOf(now), nowMs, List.copyOf(nextDraining), members),
+                nowMs);
     }
 
     private void redeliverOldDisksDown() {

@@ -33,7 +33,7 @@ public final class FoldTask {
     private final int partition;
     private final Supplier<FoldProcessor> processorSupplier;
     private final AggregateKind kind;
-    private final MapStore store;
+    final MapStore store;
     private FoldProcessor processor;
     private MockProcessorContext<SinkKey, byte[]> context;
 

@@ -34,12 +34,14 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.StreamSlice;
 import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.chunk.CountingScan;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.object.ObjectView;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.topology.ServedPartitions;
 import io.cyxcloud.testkit.Seeds;
 import java.nio.file.Path;
@@ -247,7 +249,8 @@ class GarbageModelTest {
                 Set<DiskId> silent = new TreeSet<>(StreamWrites.DISKS);
                 silent.removeIf(_ -> random.nextInt(3) > 0);
                 streams.append(
-                        new DisksDown(step + 1, List.copyOf(silent), nowMs, List.of()), nowMs);
+                        new DisksDown(step + 1, List.copyOf(silent), nowMs, List.of(), List.of()),
+                        nowMs);
             }
             if (!late.isEmpty() && random.nextInt(8) == 0) {
                 shards.append(late.removeFirst(), nowMs);
@@ -276,12 +279,15 @@ class GarbageModelTest {
         }
         String hint = "-Dseed=" + seed + " round " + round;
         chunks.drain();
-        Map<String, String> rows = chunks.rows("ctqhwCEFG");
+        Map<String, String> rows = chunks.rows("ctqhwCEFGdn");
         Set<StreamId> live = new HashSet<>(truth.current.values());
         assertThat(rows.keySet().stream().filter(k -> k.charAt(0) == 't').count())
                 .as(hint)
                 .isEqualTo(live.size());
         assertThat(rows.keySet().stream().filter(k -> k.charAt(0) == 'c').count())
+                .as(hint)
+                .isEqualTo(live.size());
+        assertThat(CountingScan.countedChunks(new Rows(chunks.store)))
                 .as(hint)
                 .isEqualTo(live.size());
         assertThat(chunks.rows("FG")).as(hint + ": removed copies").isEmpty();
@@ -466,7 +472,7 @@ class GarbageModelTest {
             }
         }
         chunks.drain();
-        Map<String, String> rows = chunks.rows("ctqhwCEFG");
+        Map<String, String> rows = chunks.rows("ctqhwCEFGdn");
         chunks.punctuate(nowMs);
         chunks.punctuate(nowMs);
         assertThat(chunks.scheduled())

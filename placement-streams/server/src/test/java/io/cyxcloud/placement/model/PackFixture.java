@@ -109,7 +109,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     private final List<TopicLog<ObjectCommand>> commands = new ArrayList<>();
     final TopicLog<ShardEvent> shardEvents = new TopicLog<>(Topics.SHARD_EVENTS, 0);
     final TopicLog<PlacementEvent> placements = new TopicLog<>(Topics.PLACEMENTS, 0);
-    private final TopicLog<StreamEvent> streams = new TopicLog<>(Topics.STREAM_EVENTS, 0);
+    final TopicLog<StreamEvent> streams = new TopicLog<>(Topics.STREAM_EVENTS, 0);
     final ServedPartitions served = new ServedPartitions();
     private final TopicLog<BucketCommand> bucketCommands =
             new TopicLog<>(Topics.BUCKET_COMMANDS, 0);

@@ -15,7 +15,6 @@ import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.placement.runtime.EmittedOffsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -116,8 +115,7 @@ class RetiredCopiesTopologyTest {
         }
 
         assertThat(health().availableCount()).isZero();
-        long deadlineNs = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-        assertThat(topology.served().chunk(0).counts(List.of()).take(deadlineNs).counts())
+        assertThat(topology.served().chunk(0).counts(List.of(), Long.MAX_VALUE).counts())
                 .hasSize(isGarbage ? 0 : 1);
     }
 

@@ -51,7 +51,7 @@ class CachedRowCounterTest {
         fill();
         put("b-before");
         put("d-after");
-        assertThat(counts.take(soon()).counts()).isEqualTo(ROWS);
+        assertThat(counts.take(soon())).isEqualTo(ROWS);
     }
 
     @Test
@@ -59,9 +59,9 @@ class CachedRowCounterTest {
         fill();
         // 47 ms in total, so the result is cached for nine times as long
         atEachRow = CachedRowCounterTest::takeAWhile;
-        assertThat(counts.take(soon()).counts()).isEqualTo(ROWS);
+        assertThat(counts.take(soon())).isEqualTo(ROWS);
         put("c-new");
-        assertThat(counts.take(soon()).counts()).isEqualTo(ROWS);
+        assertThat(counts.take(soon())).isEqualTo(ROWS);
         assertThat(tallies).hasSize(1);
     }
 
@@ -72,19 +72,19 @@ class CachedRowCounterTest {
         assertThatThrownBy(() -> counts.take(expiredDeadline)).isInstanceOf(TimeoutException.class);
         for (int queries = 0; queries < 10 && tallies.getFirst().count < ROWS; queries++) {
             try {
-                assertThat(counts.take(justTooLate()).counts()).isEqualTo(ROWS);
+                assertThat(counts.take(justTooLate())).isEqualTo(ROWS);
             } catch (TimeoutException e) {
                 assertThat(tallies.getFirst().count).isLessThan(ROWS);
             }
         }
-        assertThat(counts.take(soon()).counts()).isEqualTo(ROWS);
+        assertThat(counts.take(soon())).isEqualTo(ROWS);
         assertThat(tallies).hasSize(1);
     }
 
     @Test
     void closedPartitionRejectsQueries() throws Exception {
         fill();
-        assertThat(counts.take(soon()).counts()).isEqualTo(ROWS);
+        assertThat(counts.take(soon())).isEqualTo(ROWS);
         open.close();
         assertThatThrownBy(() -> counts.take(soon())).isInstanceOf(NotServedException.class);
     }

@@ -63,6 +63,9 @@ public final class DiskAdvice {
                 return Optional.of("the shards have not been counted since " + disk.id() + " left");
             }
         }
+        if (chunks.recounting()) {
+            return Optional.of(RedundancySummary.RECOUNTING);
+        }
         if (chunks.degradedCount() + chunks.lostCount() > 0) {
             return Optional.of("repair has not finished");
         }

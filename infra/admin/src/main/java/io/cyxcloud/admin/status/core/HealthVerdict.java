@@ -76,6 +76,9 @@ public record HealthVerdict(State state, List<String> reasons) {
                     redundancy.degradedCount(),
                     "chunk is missing shards",
                     "chunks are missing shards");
+            if (redundancy.recounting()) {
+                warnings.add(RedundancySummary.RECOUNTING);
+            }
         }
         if (disks.isEmpty()) {
             critical.add("no disks are known");

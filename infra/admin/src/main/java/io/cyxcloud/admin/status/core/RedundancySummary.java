@@ -13,8 +13,13 @@ import java.util.TreeMap;
  *
  * @param classes sorted by name
  * @param ageMs the time since counting started
+ * @param recounting whether some chunks are still counted as before a disk failed, returned or
+ *     moved
  */
-public record RedundancySummary(List<ClassLevels> classes, long ageMs) {
+public record RedundancySummary(List<ClassLevels> classes, long ageMs, boolean recounting) {
+    static final String RECOUNTING =
+            "the chunks are still being counted after a change of the disks";
+
     /**
      * The chunk counts of one storage class in one scheme and region.
      *
@@ -32,7 +37,7 @@ public record RedundancySummary(List<ClassLevels> classes, long ageMs) {
     }
 
     /** Sums the counts of all partitions. */
-    public static RedundancySummary of(List<ChunkCount> counts, long ageMs) {
+    public static RedundancySummary of(List<ChunkCount> counts, long ageMs, boolean recounting) {
         Map<ChunkCoding, List<ChunkCount>> byClass =
                 new TreeMap<>(
                         Comparator.comparing(ChunkCoding::storageClass)
@@ -52,7 +57,7 @@ public record RedundancySummary(List<ClassLevels> classes, long ageMs) {
             classes.add(
                     new ClassLevels(coding.storageClass(), levels.getFirst().shardCount(), levels));
         });
-        return new RedundancySummary(classes, ageMs);
+        return new RedundancySummary(classes, ageMs, recounting);
     }
 
     /** Returns the number of chunks with all shards available. */
@@ -67,17 +72,17 @@ public record RedundancySummary(List<ClassLevels> classes, long ageMs) {
 
     /** Returns the number of readable chunks that are missing shards. */
     public long degradedCount() {
-        return sum(count -> isDegraded(count) && count.lossesSurvived() >= 0);
+        return sum(count -> count.isDegraded() && count.lossesSurvived() >= 0);
     }
 
     /** Returns the number of degraded chunks that may not survive another loss. */
     public long criticalCount() {
-        return sum(count -> isDegraded(count) && count.lossesSurvived() == 0);
+        return sum(count -> count.isDegraded() && count.lossesSurvived() == 0);
     }
 
     /** Returns the number of unreadable chunks. */
     public long lostCount() {
-        return sum(count -> isDegraded(count) && count.lossesSurvived() < 0);
+        return sum(count -> count.isDegraded() && count.lossesSurvived() < 0);
     }
 
     public long chunkCount() {
@@ -100,10 +105,6 @@ public record RedundancySummary(List<ClassLevels> classes, long ageMs) {
     /** Returns the counts of all classes. */
     public List<ChunkCount> all() {
         return classes.stream().flatMap(one -> one.levels().stream()).toList();
-    }
-
-    private static boolean isDegraded(ChunkCount count) {
-        return !count.settling() && count.availableCount() < count.shardCount();
     }
 
     private static void add(List<ChunkCount> levels, ChunkCount count) {

@@ -36,6 +36,10 @@ public record Tolerance(List<Domains> domains, String statement) {
             return new Tolerance(
                     List.of(), "What may fail is unknown. Assume that there is no redundancy.");
         }
+        if (chunks.recounting()) {
+            return new Tolerance(
+                    List.of(), "What may fail is unknown: " + RedundancySummary.RECOUNTING + ".");
+        }
         if (chunks.chunkCount() > 0 && status.disks().stream().anyMatch(DiskStatus::isUnchecked)) {
             return UNCONFIRMED;
         }

@@ -17,6 +17,7 @@ import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.placement.chunk.core.ChunkLevels;
 import io.cyxcloud.placement.chunk.core.ChunkTally;
 import io.cyxcloud.placement.chunk.core.UnavailableDisks;
 import io.cyxcloud.placement.row.ChunkRow;
@@ -37,6 +38,7 @@ class ClusterStatusTest {
     private String fileSystem = "";
     private int checkingDisk = -1;
     private boolean hasRacks;
+    private boolean recounting;
     private Function<Heartbeat, @Nullable Heartbeat> heartbeats = sent -> sent;
 
     @ParameterizedTest
@@ -64,6 +66,16 @@ class ClusterStatusTest {
             String disks, String replicas, int minInSync, int k, int m, int shards, String text) {
         log = LogRedundancyTest.log(replicas, minInSync);
         assertThat(status(disks, k, m, shards).summary().getFirst()).contains(text);
+    }
+
+    @Test
+    void nothingIsPromisedDuringARecount() {
+        recounting = true;
+        ClusterStatus status = status("aaaa", 2, 2, 4);
+
+        assertThat(status.verdict().reasons()).contains(RedundancySummary.RECOUNTING);
+        assertThat(Tolerance.of(status).domains()).isEmpty();
+        assertThat(DiskAdvice.pulling(status).orElseThrow().safe()).isFalse();
     }
 
     @Test
@@ -177,7 +189,8 @@ class ClusterStatusTest {
                             0,
                             i == checkingDisk));
         }
-        ChunkTally tally = new ChunkTally(nodes.stream().map(DiskStatus::info).toList());
+        ChunkTally tally = new ChunkTally();
+        var levels = new ChunkLevels(nodes.stream().map(DiskStatus::info).toList());
         var shape =
                 new ChunkShape(
                         "STANDARD",
@@ -193,14 +206,13 @@ class ClusterStatusTest {
                                 new ShardHolder(
                                         i, nodes.get(i).info().id(), true, ShardState.STORED))
                         .toList();
-        tally.add(
-                new ChunkRow(shape, holders, k + m, false, null, false).withOverdue(true),
-                UnavailableDisks.NONE);
+        var row = new ChunkRow(shape, holders, k + m, false, null, true);
+        tally.move(row, levels.of(row, UnavailableDisks.NONE, true));
         return new ClusterStatus(
                 0,
                 new ClusterMap(1, nodes.stream().map(DiskStatus::info).toList()),
                 nodes,
-                RedundancySummary.of(tally.counts(), 0),
+                RedundancySummary.of(tally.counts(), 0, recounting),
                 null,
                 null,
                 List.of(),

@@ -37,7 +37,9 @@ class DiskAdviceTest {
     @Test
     void theNextDiskWaitsForADiskThatDoesNotRespond() {
         var map = new ClusterMap(1, List.of(disk("m1-d1", DiskHealth.DEGRADED, null)));
-        assertThat(DiskAdvice.obstacle(map, RedundancySummary.of(List.of(), 0), log(3), NOW_MS))
+        assertThat(
+                        DiskAdvice.obstacle(
+                                map, RedundancySummary.of(List.of(), 0, false), log(3), NOW_MS))
                 .contains("m1-d1 has a disk problem");
     }
 
@@ -51,7 +53,10 @@ class DiskAdviceTest {
         var count =
                 new ChunkCount(coding, availableCount, availableCount - 1, false, 1, 1, List.of());
         return DiskAdvice.obstacle(
-                map, RedundancySummary.of(List.of(count), countAgeMs), log(replicaCount), NOW_MS);
+                map,
+                RedundancySummary.of(List.of(count), countAgeMs, false),
+                log(replicaCount),
+                NOW_MS);
     }
 
     private static DiskInfo disk(String disk, DiskHealth health, @Nullable AdminState state) {

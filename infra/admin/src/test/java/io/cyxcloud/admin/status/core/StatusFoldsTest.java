@@ -197,7 +197,8 @@ class StatusFoldsTest {
                                 count("STANDARD", 14, 14, 4, 20),
                                 count("STANDARD", 14, 10, 0, 2),
                                 count("STANDARD", 14, 9, -1, 1)),
-                        7);
+                        7,
+                        false);
         assertThat(redundancy.classes())
                 .extracting(c -> c.storageClass())
                 .containsExactly("COMPACT", "STANDARD");
@@ -241,7 +242,7 @@ class StatusFoldsTest {
                         HealthVerdict.of(
                                         fold.map(),
                                         fold.disks(),
-                                        RedundancySummary.of(List.of(), 0))
+                                        RedundancySummary.of(List.of(), 0, false))
                                 .reasons())
                 .first()
                 .isEqualTo("10 disks accept shards: a write of class STANDARD needs 11");
@@ -263,7 +264,7 @@ class StatusFoldsTest {
         for (int i = 0; i < disks; i++) {
             fold.apply(heartbeat(i, 1), T);
         }
-        return HealthVerdict.of(map, fold.disks(), RedundancySummary.of(List.of(count), 0));
+        return HealthVerdict.of(map, fold.disks(), RedundancySummary.of(List.of(count), 0, false));
     }
 
     private static ChunkCount count(

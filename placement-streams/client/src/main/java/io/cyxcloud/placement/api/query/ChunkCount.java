@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param chunkCount number of chunks in this group
  * @param dataBytes total size of the chunks, excluding parity
  * @param domainsSurvived for each {@link FailureDomain} in order, how many may be lost with the
- *     shards where they are now; empty if unknown
+ *     shards where they are now; empty if none or unknown
  */
 public record ChunkCount(
         ChunkCoding coding,
@@ -58,6 +58,11 @@ public record ChunkCount(
                         : Stream.of(FailureDomain.values())
                                 .map(kind -> Math.min(survived(kind), other.survived(kind)))
                                 .toList());
+    }
+
+    /** Returns whether shards are missing. */
+    public boolean isDegraded() {
+        return !settling && availableCount < shardCount();
     }
 
     /** Returns the name of the storage class. */

@@ -468,10 +468,9 @@ public sealed interface MetadataQuery {
     record FindDigest(MetadataTable table, int partition) implements MetadataQuery {}
 
     /**
-     * Requests the partition's chunk counts by health. Not linearizable: the response includes its
-     * age.
+     * Requests the partition's chunk counts by health.
      *
-     * @param disks the disks with their locations; if empty, those of the previous request apply
+     * @param disks the disks with their locations; if empty, those that the partition knows apply
      */
     record FindChunkCounts(int partition, List<DiskInfo> disks) implements MetadataQuery {
         @Override

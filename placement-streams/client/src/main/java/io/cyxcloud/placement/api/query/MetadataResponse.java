@@ -213,10 +213,11 @@ public sealed interface MetadataResponse {
     /**
      * The chunk counts of a partition, grouped by health.
      *
-     * @param ageMs time since counting started, in ms; each chunk was counted at some point since
-     *     then
+     * @param recounting whether some chunks are still counted as before a disk failed, returned or
+     *     moved
      */
-    record ChunkCountsResponse(List<ChunkCount> counts, long ageMs) implements MetadataResponse {
+    record ChunkCountsResponse(List<ChunkCount> counts, boolean recounting)
+            implements MetadataResponse {
         public ChunkCountsResponse {
             counts = List.copyOf(counts);
         }

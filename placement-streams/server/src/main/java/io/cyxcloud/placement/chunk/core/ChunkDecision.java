@@ -39,7 +39,7 @@ public record ChunkDecision(
     }
 
     /** Returns a decision that involves neither the stream nor any copy. */
-    static ChunkDecision of(ChunkId chunk, @Nullable ChunkRow row, List<ChunkEvent> events) {
+    public static ChunkDecision of(ChunkId chunk, @Nullable ChunkRow row, List<ChunkEvent> events) {
         return new ChunkDecision(chunk, row, null, events, List.of(), List.of());
     }
 }

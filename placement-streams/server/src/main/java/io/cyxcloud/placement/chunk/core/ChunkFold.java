@@ -58,7 +58,8 @@ public final class ChunkFold {
                         row.released(),
                         row.emittedHealth(),
                         row.overdue(),
-                        row.move());
+                        row.move(),
+                        row.level());
             }
             case ShardRedirected moved -> {
                 int index = moved.shard().index();
@@ -114,7 +115,8 @@ public final class ChunkFold {
                         row.released(),
                         row.emittedHealth(),
                         row.overdue(),
-                        row.move());
+                        row.move(),
+                        row.level());
         return after.overdue() ? evaluateOverdue(after) : after;
     }
 
@@ -136,7 +138,14 @@ public final class ChunkFold {
      */
     public static ChunkRow release(ChunkRow row) {
         return new ChunkRow(
-                row.shape(), row.holders(), row.storedMax(), true, null, false, row.move());
+                row.shape(),
+                row.holders(),
+                row.storedMax(),
+                true,
+                null,
+                false,
+                row.move(),
+                row.level());
     }
 
     /**

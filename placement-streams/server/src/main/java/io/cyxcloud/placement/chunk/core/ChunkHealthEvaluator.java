@@ -99,6 +99,29 @@ public final class ChunkHealthEvaluator {
     }
 
     /**
+     * Returns the copies that awaited a replacement when the chunk's health was last emitted. Of a
+     * draining disk, these are at most the {@link #dependentShardCount}.
+     */
+    public static List<ShardHolder> copiesToReplace(ChunkRow row) {
+        ChunkHealth health = row.emittedHealth();
+        if (health == null) {
+            return List.of();
+        }
+        ShardMove move = row.move();
+        List<ShardHolder> copies =
+                row.holders().stream()
+                        .filter(copy -> copy.state() == ShardState.STORED)
+                        .filter(copy ->
+                                health.draining().contains(copy.index())
+                                        || health.missing().contains(copy.index()))
+                        .toList();
+        // A shard that the rebalancer moves is listed as draining, although a stable disk has it.
+        return move != null && copies.stream().anyMatch(copy -> copy.disk().equals(move.from()))
+                ? copies.stream().filter(copy -> copy.index() != move.index()).toList()
+                : copies;
+    }
+
+    /**
      * Returns the duplicate copies that can be deleted, provided that every shard is on a stable
      * disk. The source of a move is removed first. Next is the original copy on a disk that was
      * unavailable, because its replacement was placed to fit the rest of the chunk.

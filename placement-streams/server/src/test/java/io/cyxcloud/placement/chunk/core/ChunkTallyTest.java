@@ -28,12 +28,14 @@ class ChunkTallyTest {
     private static final int QUORUM = SCHEME.writeQuorum();
 
     private final long seed = Seeds.next();
+    private final ChunkTally tally = new ChunkTally();
+    private ChunkLevels levels = new ChunkLevels(List.of());
 
     @Test
     void theWorstPlacedChunkDecidesWhatMayFail() {
         String machines = "aabbcca";
-        ChunkTally tally =
-                new ChunkTally(
+        levels =
+                new ChunkLevels(
                         IntStream.range(0, machines.length())
                                 .mapToObj(i ->
                                         new DiskInfo(
@@ -47,20 +49,19 @@ class ChunkTallyTest {
                                                 1,
                                                 DiskHealth.HEALTHY))
                                 .toList());
-        assertThat(addWithLastShardOn(tally, 5)).containsExactly(0, 0, 1, 2);
-        assertThat(addWithLastShardOn(tally, 6)).as("crowded machine").containsExactly(0, 0, 0, 2);
-        assertThat(addWithLastShardOn(tally, 7)).as("unknown disk").containsExactly(0, 0, 0, 1);
-        assertThat(addWithLastShardOn(tally, 5)).containsExactly(0, 0, 0, 1);
+        assertThat(addWithLastShardOn(5)).containsExactly(0, 0, 1, 2);
+        assertThat(addWithLastShardOn(6)).as("crowded machine").containsExactly(0, 0, 0, 2);
+        assertThat(addWithLastShardOn(7)).as("unknown disk").containsExactly(0, 0, 0, 1);
+        assertThat(addWithLastShardOn(5)).containsExactly(0, 0, 0, 1);
     }
 
     @Test
     void countsChunksByAvailableShards() {
-        ChunkTally tally = new ChunkTally(List.of());
-        tally.add(row(6, QUORUM, 6), UnavailableDisks.NONE);
-        tally.add(row(6, QUORUM, 6), UnavailableDisks.NONE);
-        tally.add(row(5, QUORUM, 6), UnavailableDisks.NONE);
-        tally.add(row(4, QUORUM, 6), UnavailableDisks.NONE);
-        tally.add(row(3, QUORUM, 6), UnavailableDisks.NONE);
+        add(row(6, QUORUM, 6), UnavailableDisks.NONE);
+        add(row(6, QUORUM, 6), UnavailableDisks.NONE);
+        add(row(5, QUORUM, 6), UnavailableDisks.NONE);
+        add(row(4, QUORUM, 6), UnavailableDisks.NONE);
+        add(row(3, QUORUM, 6), UnavailableDisks.NONE);
         assertThat(tally.counts())
                 .containsExactly(
                         count(6, 2, false, 2),
@@ -71,31 +72,27 @@ class ChunkTallyTest {
 
     @Test
     void inFlightShardsAreNotMissing() {
-        ChunkTally tally = new ChunkTally(List.of());
-        tally.add(row(5, QUORUM, 5), UnavailableDisks.NONE); // no event for the sixth shard yet
-        tally.add(row(2, 2, 2), UnavailableDisks.NONE); // before the quorum
+        add(row(5, QUORUM, 5), UnavailableDisks.NONE); // no event for the sixth shard yet
+        add(row(2, 2, 2), UnavailableDisks.NONE); // before the quorum
         assertThat(tally.counts()).containsExactly(count(5, 1, true, 1), count(2, -1, true, 1));
     }
 
     @Test
     void unreportedShardsOfOverdueChunkAreMissing() {
-        ChunkTally tally = new ChunkTally(List.of());
-        tally.add(row(5, QUORUM, 5).withOverdue(true), UnavailableDisks.NONE);
+        add(row(5, QUORUM, 5).withOverdue(true), UnavailableDisks.NONE);
         assertThat(tally.counts()).containsExactly(count(5, 1, false, 1));
     }
 
     @Test
     void shardsOfDisksThatAreDownDoNotCount() {
-        ChunkTally tally = new ChunkTally(List.of());
-        tally.add(row(6, QUORUM, 6), UnavailableDisks.down(Set.of(disk(0), disk(5))));
+        add(row(6, QUORUM, 6), UnavailableDisks.down(Set.of(disk(0), disk(5))));
         assertThat(tally.counts()).containsExactly(count(4, 0, false, 1));
     }
 
     @Test
     void ignoresUnplacedAndReleasedChunks() {
-        ChunkTally tally = new ChunkTally(List.of());
-        tally.add(ChunkRow.EMPTY, UnavailableDisks.NONE);
-        tally.add(new ChunkRow(SHAPE, List.of(), 6, true, null, false), UnavailableDisks.NONE);
+        add(ChunkRow.EMPTY, UnavailableDisks.NONE);
+        add(new ChunkRow(SHAPE, List.of(), 6, true, null, false), UnavailableDisks.NONE);
         assertThat(tally.counts()).isEmpty();
     }
 
@@ -103,12 +100,11 @@ class ChunkTallyTest {
     @Test
     void everyChunkIsCountedOnce() {
         Random random = new Random(seed);
-        ChunkTally tally = new ChunkTally(List.of());
         int chunks = 5_000;
         for (int i = 0; i < chunks; i++) {
             int reported = random.nextInt(7);
             int available = random.nextInt(reported + 1);
-            tally.add(
+            add(
                     row(available, random.nextInt(7), reported).withOverdue(random.nextBoolean()),
                     UnavailableDisks.down(Set.of(disk(random.nextInt(9)))));
         }
@@ -138,10 +134,10 @@ class ChunkTallyTest {
         return new ChunkRow(SHAPE, holders, storedMax, false, null, false);
     }
 
-    private static List<Integer> addWithLastShardOn(ChunkTally tally, int disk) {
+    private List<Integer> addWithLastShardOn(int disk) {
         List<ShardHolder> holders = new ArrayList<>(row(5, QUORUM, 5).holders());
         holders.add(new ShardHolder(5, disk(disk), true, ShardState.STORED));
-        tally.add(new ChunkRow(SHAPE, holders, 6, false, null, false), UnavailableDisks.NONE);
+        add(new ChunkRow(SHAPE, holders, 6, false, null, false), UnavailableDisks.NONE);
         return tally.counts().getFirst().domainsSurvived();
     }
 
@@ -158,5 +154,9 @@ class ChunkTallyTest {
                 chunks,
                 1_000 * chunks,
                 List.of());
+    }
+
+    private void add(ChunkRow row, UnavailableDisks unavailable) {
+        tally.move(row, levels.of(row, unavailable, false));
     }
 }

@@ -1,0 +1,65 @@
+package io.cyxcloud.placement.chunk;
+
+import io.cyxcloud.events.chunk.ShardState;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
+import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
+import io.cyxcloud.placement.chunk.core.ChunkLevels;
+import io.cyxcloud.placement.chunk.core.ChunkTally;
+import io.cyxcloud.placement.chunk.core.UnavailableDisks;
+import io.cyxcloud.placement.row.ChunkRow;
+import io.cyxcloud.placement.row.StreamRow;
+import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.placement.store.StoreKeys;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The reference for a partition's counters: it evaluates every chunk row. */
+public record CountingScan(Rows rows, ChunkStatus status) {
+    /** Checks the counts at a time when all acknowledgements are late. */
+    public void check(String hint) {
+        ChunkTables tables = new ChunkTables(rows);
+        ChunkLevels levels = new ChunkLevels(tables.down().members());
+        UnavailableDisks unavailable = status.unavailable();
+        ChunkTally tally = new ChunkTally();
+        Map<DiskId, Long> dependent = new HashMap<>();
+        rows.scan(
+                StoreKeys.table('c'),
+                StoreKeys.table('d'),
+                (key, value) -> {
+                    var chunk = new ChunkId(ChunkKeys.chunkStream(key), ChunkKeys.chunkIndex(key));
+                    ChunkRow row = ChunkView.CHUNK.decode(value).withLevel(ChunkLevels.NONE);
+                    StreamRow stream = tables.stream(chunk.stream());
+                    if (stream == null
+                            || !status.isGarbage(stream)
+                            || row.holders().stream()
+                                    .noneMatch(one -> one.state() == ShardState.GONE)) {
+                        tally.move(
+                                row, levels.of(row, unavailable, status.isNeeded(chunk, stream)));
+                    }
+                    for (DiskId disk : unavailable.draining()) {
+                        long count =
+                                ChunkHealthEvaluator.dependentShardCount(row, disk, unavailable);
+                        dependent.merge(disk, row.emittedHealth() == null ? 0 : count, Long::sum);
+                    }
+                    return true;
+                });
+        assertThat(status.counts(List.of(), Long.MAX_VALUE))
+                .as(hint)
+                .isEqualTo(new ChunkCountsResponse(tally.counts(), false));
+        if (tables.scans().isEmpty()) {
+            dependent.forEach((disk, count) ->
+                    assertThat(tables.counters().shardsToReplace(disk).count())
+                            .as(hint)
+                            .isEqualTo(count));
+        }
+    }
+
+    public static long countedChunks(Rows rows) {
+        return new ChunkCounters(rows).chunks().stream().mapToLong(one -> one.sum().count()).sum();
+    }
+}
