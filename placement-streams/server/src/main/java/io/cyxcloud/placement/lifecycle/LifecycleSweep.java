@@ -1,10 +1,13 @@
 package io.cyxcloud.placement.lifecycle;
 
 import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.object.LifecycleScan;
@@ -15,6 +18,7 @@ import io.cyxcloud.placement.topology.ServedPartitions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +37,9 @@ import org.slf4j.LoggerFactory;
 public final class LifecycleSweep implements AutoCloseable {
     private static final int IDLE_TO_WORK_RATIO = 4;
 
+    /** Indexing a large bucket under new rules yields to expirations about every minute. */
+    private static final int SLICES_PER_PASS_MAX = 1_000;
+
     /** The timeout for appending a step's commands, and again for applying them. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
 
@@ -43,6 +50,7 @@ public final class LifecycleSweep implements AutoCloseable {
     private final LongSupplier nowMs;
     private final Duration interval;
     private final BackgroundThread thread = new BackgroundThread("lifecycle");
+    private boolean isIndexing;
 
     private LifecycleSweep(
             ServedPartitions served, CommandLog log, LongSupplier nowMs, Duration interval) {
@@ -75,29 +83,37 @@ public final class LifecycleSweep implements AutoCloseable {
 
     private void run() throws InterruptedException {
         do {
+            isIndexing = false;
             for (int partition : served.applied(MetadataTable.OBJECTS).keySet()) {
                 if (!thread.isStopping()) {
                     sweep(partition);
                 }
             }
-        } while (thread.pause(interval));
+        } while (thread.pause(isIndexing ? Duration.ZERO : interval));
     }
 
     private void sweep(int partition) throws InterruptedException {
         try {
             ObjectView view = served.object(partition);
+            for (int i = 0; i < SLICES_PER_PASS_MAX && view.isLifecycleIndexOutdated(); i++) {
+                long beganNs = System.nanoTime();
+                apply(view, List.of(new IdleTick(new CommandId(UUID.randomUUID()))));
+                if (!rest(beganNs)) {
+                    return;
+                }
+            }
             LifecycleScan scan = view.lifecycleScan();
             boolean ended = false;
             while (!ended) {
                 long beganNs = System.nanoTime();
                 Step step = scan.step(nowMs.getAsLong());
-                expire(view, step.due());
+                apply(view, step.due());
                 ended = step.finished();
-                long idleNs = (System.nanoTime() - beganNs) * IDLE_TO_WORK_RATIO;
-                if (!thread.pause(Duration.ofNanos(idleNs))) {
+                if (!rest(beganNs)) {
                     return;
                 }
             }
+            isIndexing |= view.isLifecycleIndexOutdated();
         } catch (NotServedException | InvalidStateStoreException e) {
             LOG.debug("partition {} is served elsewhere", partition);
         } catch (ExecutionException | TimeoutException e) {
@@ -110,22 +126,28 @@ public final class LifecycleSweep implements AutoCloseable {
         }
     }
 
+    private boolean rest(long beganNs) throws InterruptedException {
+        return thread.pause(Duration.ofNanos((System.nanoTime() - beganNs) * IDLE_TO_WORK_RATIO));
+    }
+
     /**
      * Appends the commands and waits until they are applied, so that the scan does not find the
      * same items again.
      */
-    private void expire(ObjectView view, List<ForKey> due)
+    private void apply(ObjectView view, List<? extends ObjectCommand> due)
             throws InterruptedException, ExecutionException, TimeoutException {
         if (due.isEmpty()) {
             return;
         }
         List<CompletableFuture<LogPosition>> appends = new ArrayList<>();
-        for (ForKey command : due) {
+        for (ObjectCommand command : due) {
             appends.add(
                     log.append(
                             Topics.OBJECT_COMMANDS,
                             view.open().partition(),
-                            RecordKeys.ofObject(command.bucket(), command.key()),
+                            command instanceof ForKey write
+                                    ? RecordKeys.ofObject(write.bucket(), write.key())
+                                    : RecordKeys.ofText("time"),
                             command));
         }
         long last = -1;

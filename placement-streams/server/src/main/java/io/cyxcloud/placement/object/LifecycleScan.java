@@ -28,13 +28,13 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One scan over a partition's buckets that have a lifecycle configuration, in bounded steps while
- * the fold continues. It returns expiration commands for items that appear due. Rows change during
- * the scan, so the decider makes the final decision. Not thread-safe.
+ * One scan over a partition's due keys, and over the open uploads that a rule may abort, in bounded
+ * steps while the fold continues. It returns expiration commands for items that appear due. Rows
+ * change during the scan, so the decider makes the final decision. Not thread-safe.
  */
 public final class LifecycleScan {
-    /** About two milliseconds of work, which bounds how long closing the partition waits. */
-    private static final int ROWS_PER_STEP = 500;
+    /** About five milliseconds of work, which bounds how long closing the partition waits. */
+    private static final int ROWS_PER_STEP = 1_500;
 
     /** The cost, in rows, of opening a range or finding the next bucket. */
     private static final int RANGE_ROWS = 5;
@@ -74,6 +74,7 @@ public final class LifecycleScan {
     private final Rows rows;
     private final ObjectTables tables;
     private final Deque<Range> ranges = new ArrayDeque<>();
+    private @Nullable Bytes nextKey = LifecycleIndex.FIRST;
     private Bytes nextBucket = StoreKeys.table(ObjectKeys.LIFECYCLES);
     // A placeholder until the first bucket is found.
     private BucketId bucket = new BucketId(new UUID(0, 0));
@@ -101,7 +102,7 @@ public final class LifecycleScan {
                 if (!ranges.isEmpty()) {
                     remaining = scanRange(ranges.remove(), remaining, nowMs, due);
                 } else {
-                    finished = !beginBucket();
+                    finished = !beginKey(nowMs) && !beginBucket();
                 }
             }
             // Expire the oldest first, because a version's noncurrent time comes from the next
@@ -128,6 +129,27 @@ public final class LifecycleScan {
         return remaining[0];
     }
 
+    /** Moves to the next due key. Returns false if there is none. */
+    private boolean beginKey(long nowMs) {
+        List<LifecycleIndex.Entry> found =
+                nextKey == null ? List.of() : tables.lifecycleIndex().due(nextKey, nowMs, 1);
+        if (found.isEmpty()) {
+            nextKey = null;
+            return false;
+        }
+        LifecycleIndex.Entry entry = found.getFirst();
+        nextKey = StoreKeys.next(entry.at());
+        bucket = entry.bucket();
+        lifecycle = tables.lifecycle(bucket);
+        cursor = null;
+        Bytes current = ObjectKeys.object(bucket, entry.key());
+        ranges.add(new Range(current, StoreKeys.next(current), this::visitCurrent));
+        if (tables.rules(bucket).isVersioned()) {
+            add(ObjectKeys.versionsOfKey(bucket, entry.key()), this::visitNoncurrent);
+        }
+        return true;
+    }
+
     /** Moves to the next bucket with a lifecycle. Returns false if there is none. */
     private boolean beginBucket() {
         Bytes[] found = {null};
@@ -144,12 +166,7 @@ public final class LifecycleScan {
         nextBucket = StoreKeys.next(found[0]);
         bucket = ObjectKeys.bucketOf(found[0]);
         lifecycle = tables.lifecycle(bucket);
-        cursor = null;
-        LifecyclePrefixes prefixes = LifecyclePrefixes.of(lifecycle);
-        prefixes.current().forEach(p -> add(ObjectKeys.object(bucket, p), this::visitCurrent));
-        prefixes.noncurrent()
-                .forEach(p -> add(ObjectKeys.versionsOfPrefix(bucket, p), this::visitNoncurrent));
-        prefixes.uploads()
+        LifecyclePrefixes.ofUploads(lifecycle)
                 .forEach(p -> add(ObjectKeys.uploadsOfPrefix(bucket, p), this::visitUpload));
         return true;
     }

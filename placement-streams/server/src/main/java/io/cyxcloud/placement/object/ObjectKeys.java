@@ -33,15 +33,18 @@ import org.jspecify.annotations.Nullable;
  * 'E'  offset(8)                                  purge that no purge pass has completed yet
  * 'F'                                             history time of the latest fence for copies
  * 'G'  bucket(16)                                 highest epoch of the claims in 'c', if any exist
+ * 'J'  bucket(16) row-key-prefix                  range of 'o' or 'v' to index under new rules
  * 'K'                                             log time's distance from the brokers' clock
  * 'L'  bucket(16)                                 lifecycle configuration
  * 'M'                                             settings that the instances have proposed
  * 'N'  bucket(16)                                 notification configuration
+ * 'O'  due(8) bucket(16) escaped-key              index of 'V' by time; no value
  * 'P'  bucket(16)                                 totals of 'Q' and 'Z'
  * 'Q'  bucket(16) escaped-key sequence(8)         time from which a version awaits replication
  * 'S'  bucket(16)                                 stored size of the bucket
  * 'T'  bucket(16) slot(8)                         time of the first deletion in ten seconds
  * 'U'  bucket(16) escaped-key version(16)         sequence of a version that an upload created
+ * 'V'  bucket(16) escaped-key                     time at which a lifecycle rule acts on the key
  * 'W'  bucket(16) escaped-key                     write counter of a key that has uploads
  * 'X'  bucket(16) escaped-key                     time of the key's latest purge
  * 'Y'                                             history trim cutoff, Unix ms

@@ -155,12 +155,17 @@ public final class ObjectTables {
                             ? null
                             : after.notifications());
         }
-        if (!(command instanceof ForKey forKey)) {
-            return;
+        if (command instanceof ForKey forKey) {
+            storeKey(forKey, before, after, at);
         }
+        lifecycleIndex().store(command, before, after);
+    }
+
+    private void storeKey(
+            ForKey forKey, ObjectState before, ObjectState after, CommandTimestamp at) {
         sizes.add(
                 forKey.bucket(),
-                sizeDelta(command, before, after),
+                sizeDelta(forKey, before, after),
                 StoredSizes.ofObject(after.row())
                         .minus(StoredSizes.ofObject(before.row()))
                         .plus(versions.annotations().currentDelta(forKey, before, after)));
@@ -239,6 +244,10 @@ public final class ObjectTables {
 
     StoredSizes sizes() {
         return sizes;
+    }
+
+    LifecycleIndex lifecycleIndex() {
+        return new LifecycleIndex(rows, this);
     }
 
     ClaimTables claims() {

@@ -348,6 +348,11 @@ public final class ObjectView implements PartitionView {
         return open.read(() -> KeyUseScan.page(rows, find));
     }
 
+    /** Returns whether idle ticks have yet to index some keys under changed lifecycle rules. */
+    public boolean isLifecycleIndexOutdated() {
+        return open.read(() -> tables.lifecycleIndex().isOutdated());
+    }
+
     /** Starts a scan for items that lifecycle rules may expire. */
     public LifecycleScan lifecycleScan() {
         return new LifecycleScan(open, rows);

@@ -10,32 +10,33 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindDueTransitions;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.placement.api.query.StoredVersion;
 import io.cyxcloud.placement.api.row.ObjectRow;
-import io.cyxcloud.placement.lifecycle.core.LifecyclePrefixes;
+import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.lifecycle.core.Transitions;
+import io.cyxcloud.placement.object.LifecycleIndex.Entry;
 import io.cyxcloud.placement.object.core.DueTransitions;
 import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the versions of one object partition that are due for a lifecycle transition. A page reads
- * a bounded number of rows, and its cursor is the key of the last one. Rows change during a scan,
- * so the decider makes the final decision. Thread-safe.
+ * a bounded number of rows, and its cursor is an entry of the {@link LifecycleIndex}, followed by
+ * the sequence(8) of the key's last visited version. Rows change during a scan, so the decider
+ * makes the final decision. Thread-safe.
  */
 final class TransitionScan {
     /** About ten milliseconds of work. */
     private static final int ROWS_PER_PAGE = 2_000;
 
-    /** The cost, in rows, of opening a range or finding the next bucket. */
-    private static final int RANGE_ROWS = 5;
+    private static final int KEYS_PER_PAGE = 400;
 
     /** With 32 KiB of metadata and 64 KiB of inline bytes each, these fit a response. */
     private static final int VERSIONS_MAX = 100;
@@ -92,19 +93,6 @@ final class TransitionScan {
                         !rule.transitions().isEmpty() || !rule.noncurrentTransitions().isEmpty());
     }
 
-    /** Returns the first bucket with a lifecycle at or after a key of that table, or null. */
-    private @Nullable BucketId nextBucket(Bytes from) {
-        List<BucketId> found = new ArrayList<>(1);
-        rows.scan(
-                from,
-                StoreKeys.after(StoreKeys.table(ObjectKeys.LIFECYCLES)),
-                (rowKey, _) -> {
-                    found.add(ObjectKeys.bucketOf(rowKey));
-                    return false;
-                });
-        return found.isEmpty() ? null : found.getFirst();
-    }
-
     /** The versions that may be due, judged by their own rows. Not thread-safe. */
     private final class Page {
         private final FindDueTransitions query;
@@ -112,7 +100,7 @@ final class TransitionScan {
         private int rowCount;
         private int streamCount;
 
-        /** The key after which the next page starts; null unless this page is full. */
+        /** The cursor of the next page; null unless this page is full. */
         private @Nullable Bytes end;
 
         Page(FindDueTransitions query) {
@@ -120,102 +108,89 @@ final class TransitionScan {
         }
 
         Page fill() {
-            BucketId resumed =
-                    query.after().size() == 0
-                            ? null
-                            : ObjectKeys.bucketOf(Bytes.wrap(query.after().toArray()));
-            BucketId bucket =
-                    nextBucket(
-                            resumed == null
-                                    ? StoreKeys.table(ObjectKeys.LIFECYCLES)
-                                    : ObjectKeys.lifecycle(resumed));
-            while (bucket != null && end == null) {
-                if (rowCount >= ROWS_PER_PAGE) {
-                    end = ObjectKeys.object(bucket, ""); // No object has the empty key.
-                } else {
-                    scanBucket(bucket, bucket.equals(resumed));
-                    bucket = nextBucket(StoreKeys.next(ObjectKeys.lifecycle(bucket)));
+            byte[] cursor = query.after().toArray();
+            int length = cursor.length - Long.BYTES;
+            Bytes from =
+                    length <= 0 ? LifecycleIndex.FIRST : Bytes.wrap(Arrays.copyOf(cursor, length));
+            List<Entry> due = tables.lifecycleIndex().due(from, query.nowMs(), KEYS_PER_PAGE);
+            for (Entry entry : due) {
+                if (end == null && hasTransitions(entry.bucket())) {
+                    scanKey(
+                            entry,
+                            entry.at().equals(from)
+                                    ? ByteBuffer.wrap(cursor).getLong(length)
+                                    : null);
                 }
+            }
+            if (end == null && due.size() == KEYS_PER_PAGE) {
+                endAt(StoreKeys.next(due.getLast().at()), 0);
             }
             return this;
         }
 
-        private void scanBucket(BucketId bucket, boolean isResumed) {
+        private void scanKey(Entry entry, @Nullable Long afterSequence) {
+            BucketId bucket = entry.bucket();
+            String key = entry.key();
             Lifecycle lifecycle = tables.lifecycle(bucket);
-            BucketRules rules = tables.rules(bucket);
-            SortedMap<Bytes, Boolean> isCurrentByRange = new TreeMap<>();
-            LifecyclePrefixes.prefixes(lifecycle, rule -> !rule.transitions().isEmpty())
-                    .forEach(prefix ->
-                            isCurrentByRange.put(ObjectKeys.object(bucket, prefix), true));
-            LifecyclePrefixes.prefixes(lifecycle, rule -> !rule.noncurrentTransitions().isEmpty())
-                    .forEach(prefix ->
-                            isCurrentByRange.put(
-                                    ObjectKeys.versionsOfPrefix(bucket, prefix), false));
-            rowCount += RANGE_ROWS;
-            isCurrentByRange.forEach((range, isCurrent) -> {
-                Bytes from = isResumed ? StoreKeys.resume(range, query.after()) : range;
-                Bytes to = StoreKeys.after(range);
-                if (end == null && from.compareTo(to) < 0) {
-                    rowCount += RANGE_ROWS;
-                    rows.scan(
-                            from,
-                            to,
-                            (rowKey, row) -> {
-                                if (isCurrent) {
-                                    visitCurrent(lifecycle, rules, rowKey, row);
-                                } else {
-                                    visitNoncurrent(lifecycle, rowKey, row);
-                                }
-                                return continuesAfter(rowKey);
-                            });
-                }
-            });
-        }
-
-        private void visitCurrent(
-                Lifecycle lifecycle, BucketRules rules, Bytes rowKey, byte[] bytes) {
-            String key = ObjectKeys.objectKey(rowKey);
-            ObjectRow row = VersionTables.OBJECT.decode(bytes);
-            if (!Transitions.ofCurrent(lifecycle, rules, key, row, query.nowMs()).isEmpty()) {
-                add(rowKey, key, row);
+            ObjectRow current =
+                    afterSequence == null ? tables.versions().current(bucket, key) : null;
+            if (current != null) {
+                BucketRules rules = tables.rules(bucket);
+                visit(
+                        entry,
+                        current,
+                        Transitions.ofCurrent(lifecycle, rules, key, current, query.nowMs()));
             }
+            if (end != null) {
+                return;
+            }
+            Bytes all = ObjectKeys.versionsOfKey(bucket, key);
+            rows.scan(
+                    afterSequence == null
+                            ? all
+                            : StoreKeys.next(ObjectKeys.version(bucket, key, afterSequence)),
+                    StoreKeys.after(all),
+                    (_, bytes) -> {
+                        VersionRow version = VersionTables.VERSION.decode(bytes);
+                        visit(entry, version, mayBeDue(lifecycle, key, version));
+                        return end == null;
+                    });
         }
 
         /**
          * Assumes that the version became noncurrent when it was written, and has many successors.
          */
-        private void visitNoncurrent(Lifecycle lifecycle, Bytes rowKey, byte[] bytes) {
-            String key = ObjectKeys.versionKey(rowKey);
-            if (VersionTables.VERSION.decode(bytes) instanceof ObjectRow row
-                    && !Transitions.ofNoncurrent(
-                                    lifecycle,
-                                    key,
-                                    row.version(),
-                                    row.modifiedMs(),
-                                    Integer.MAX_VALUE,
-                                    query.nowMs())
-                            .isEmpty()) {
-                add(rowKey, key, row);
-            }
-        }
-
-        private void add(Bytes rowKey, String key, ObjectRow row) {
-            candidates.add(
-                    new Candidate(
-                            ObjectKeys.bucketOf(rowKey),
+        private List<String> mayBeDue(Lifecycle lifecycle, String key, VersionRow version) {
+            return version instanceof ObjectRow row
+                    ? Transitions.ofNoncurrent(
+                            lifecycle,
                             key,
-                            new ExactVersion(row.sequence(), row.id())));
-            streamCount += row.version().body().dataKeys().size();
+                            row.version(),
+                            row.modifiedMs(),
+                            Integer.MAX_VALUE,
+                            query.nowMs())
+                    : List.of();
         }
 
-        private boolean continuesAfter(Bytes rowKey) {
-            rowCount++;
-            if (rowCount >= ROWS_PER_PAGE
+        private void visit(Entry entry, VersionRow version, List<String> dueClasses) {
+            if (!dueClasses.isEmpty() && version instanceof ObjectRow row) {
+                candidates.add(
+                        new Candidate(
+                                entry.bucket(),
+                                entry.key(),
+                                new ExactVersion(row.sequence(), row.id())));
+                streamCount += row.version().body().dataKeys().size();
+            }
+            if (++rowCount >= ROWS_PER_PAGE
                     || candidates.size() == VERSIONS_MAX
                     || streamCount >= STREAMS_MAX) {
-                end = rowKey;
+                endAt(entry.at(), version.sequence());
             }
-            return end == null;
+        }
+
+        private void endAt(Bytes entry, long sequence) {
+            ByteBuffer cursor = ByteBuffer.allocate(entry.get().length + Long.BYTES);
+            end = Bytes.wrap(cursor.put(entry.get()).putLong(sequence).array());
         }
     }
 }

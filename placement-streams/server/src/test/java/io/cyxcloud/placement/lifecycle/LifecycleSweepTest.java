@@ -32,7 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 class LifecycleSweepTest {
-    private static final int OBJECTS = 700; // more than one scan step returns
+    private static final int OBJECTS = 1_600; // more than one slice per partition
 
     private final SimulatedPlacement placement = new SimulatedPlacement(2);
 
@@ -53,7 +53,7 @@ class LifecycleSweepTest {
                                     0,
                                     List.of()));
             for (int i = 0; i < OBJECTS; i++) {
-                String key = (i % 2 == 0 ? "gone/" : "kept/") + i;
+                String key = (i % 4 > 0 ? "gone/" : "kept/") + i;
                 var _ =
                         metadata.execute(
                                 CommitObject.withoutAnnotations(
@@ -87,9 +87,9 @@ class LifecycleSweepTest {
                 var _ = metadata.execute(lifecycle());
                 ListQuery all = new ListQuery(Given.BUCKET, "", "", "", 1_000);
                 await().atMost(Duration.ofSeconds(30))
-                        .until(() -> metadata.list(all).entries().size() <= OBJECTS / 2);
+                        .until(() -> metadata.list(all).entries().size() <= OBJECTS / 4);
                 assertThat(metadata.list(all).entries())
-                        .hasSize(OBJECTS / 2)
+                        .hasSize(OBJECTS / 4)
                         .allMatch(object -> object.key().startsWith("kept/"));
                 assertThat(sent)
                         .filteredOn(ExpireVersion.class::isInstance)

@@ -355,6 +355,60 @@ class TransitionTest {
         assertRejected(annotation.relocateTo(at.command(), text.body()).asTransitionTo("GLACIER"));
     }
 
+    @Test
+    void changedRulesAreIndexedInSlicesAndPassesVisitOnlyDueKeys(@TempDir Path directory) {
+        for (int i = 0; i < 1_200; i++) {
+            at.put("k" + i, at.inline(), 0);
+        }
+        var late =
+                new LifecycleRule(
+                        "l",
+                        true,
+                        ANY_SIZE,
+                        false,
+                        new AfterDays(900),
+                        0,
+                        0,
+                        0,
+                        List.of(),
+                        List.of());
+        rules(BucketVersioning.UNVERSIONED, late);
+        assertThat(at.objects).allMatch(task -> task.rows("O").size() == 500);
+        rules(BucketVersioning.UNVERSIONED, late, CURRENT); // in the middle of the pass
+        at.objects.forEach(FoldTask::restart);
+        at.advance(1);
+        at.advance(1);
+
+        long before = at.objects.getFirst().store.rowsRead();
+        assertThat(due()).isEmpty();
+        assertThat(at.served.object(0).lifecycleScan().step(at.nowMs).finished()).isTrue();
+        assertThat(at.objects.getFirst().store.rowsRead() - before).isLessThan(10);
+        at.advance(10);
+        assertThat(due()).hasSize(1_200);
+        assertThat(at.replay(directory, PackFixture.HORIZON_MS, "JOV"))
+                .isEqualTo(at.objects.stream().map(task -> task.rows("JOV")).toList());
+
+        rules(BucketVersioning.UNVERSIONED);
+        at.delete("k999");
+        at.advance(1);
+        assertThat(at.objects).allMatch(task -> task.rows("JOV").isEmpty());
+    }
+
+    @Test
+    void pagesContinueWithinAKeyThatHasManyVersions() {
+        var action = new LifecycleTransition("GLACIER", 5, null, 40);
+        rules(
+                BucketVersioning.ENABLED,
+                new LifecycleRule(
+                        "n", true, ANY_SIZE, false, null, 0, 0, 0, List.of(), List.of(action)));
+        for (int i = 0; i < 150; i++) {
+            at.put("k", at.inline(), 0);
+        }
+        at.advance(10);
+
+        assertThat(due()).hasSize(109).doesNotHaveDuplicates();
+    }
+
     private Streamed putDue(String key) {
         rules(BucketVersioning.UNVERSIONED, CURRENT);
         Streamed body = at.streamed();

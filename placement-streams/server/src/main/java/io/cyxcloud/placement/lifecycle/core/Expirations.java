@@ -13,6 +13,7 @@ import io.cyxcloud.placement.api.row.VersionRow;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,32 +21,22 @@ import org.jspecify.annotations.Nullable;
  * as any enabled rule expires it. Object lock is not considered here. Times are Unix milliseconds.
  */
 public final class Expirations {
+    /** The due time of an item that no rule applies to. */
+    public static final long NEVER = Long.MAX_VALUE;
+
     private Expirations() {}
 
     /** Returns whether the current version of a key has expired. */
     public static boolean isDue(
             Lifecycle lifecycle, String key, ObjectVersion current, long nowMs) {
-        return anyEnabledRule(
-                lifecycle,
-                rule -> {
-                    Long dueMs = dueMs(lifecycle, rule, current.modifiedMs());
-                    return dueMs != null && dueMs <= nowMs && matches(rule, key, current);
-                });
+        return hasPassed(dueMs(lifecycle, key, current), nowMs);
     }
 
     /**
      * Returns whether a delete marker that is the only remaining version of its key has expired.
      */
     public static boolean isDue(Lifecycle lifecycle, String key, MarkerRow loneMarker, long nowMs) {
-        return anyEnabledRule(
-                lifecycle,
-                rule -> {
-                    Long dueMs =
-                            rule.expiration() instanceof ExpiredDeleteMarkers(boolean removed)
-                                    ? removed ? Long.valueOf(nowMs) : null
-                                    : dueMs(lifecycle, rule, loneMarker.modifiedMs());
-                    return dueMs != null && dueMs <= nowMs && matches(rule, key, loneMarker);
-                });
+        return hasPassed(dueMs(lifecycle, key, loneMarker), nowMs);
     }
 
     /**
@@ -61,23 +52,46 @@ public final class Expirations {
             long sinceMs,
             int newerCount,
             long nowMs) {
-        return anyEnabledRule(
+        return hasPassed(dueMs(lifecycle, key, noncurrent, sinceMs, newerCount), nowMs);
+    }
+
+    static long dueMs(Lifecycle lifecycle, String key, ObjectVersion current) {
+        return earliestMs(
+                lifecycle,
+                rule -> matches(rule, key, current),
+                rule -> expiryMs(lifecycle, rule, current.modifiedMs()));
+    }
+
+    static long dueMs(Lifecycle lifecycle, String key, MarkerRow loneMarker) {
+        return earliestMs(
+                lifecycle,
+                rule -> matches(rule, key, loneMarker),
+                rule ->
+                        rule.expiration() instanceof ExpiredDeleteMarkers(boolean removed)
+                                        && removed
+                                ? 0
+                                : expiryMs(lifecycle, rule, loneMarker.modifiedMs()));
+    }
+
+    static long dueMs(
+            Lifecycle lifecycle, String key, VersionRow noncurrent, long sinceMs, int newerCount) {
+        return earliestMs(
                 lifecycle,
                 rule ->
                         rule.noncurrentDays() > 0
                                 && newerCount >= rule.newerNoncurrent()
-                                && lifecycle.dueMs(sinceMs, rule.noncurrentDays()) <= nowMs
-                                && matches(rule, key, noncurrent));
+                                && matches(rule, key, noncurrent),
+                rule -> lifecycle.dueMs(sinceMs, rule.noncurrentDays()));
     }
 
     /** Returns whether an incomplete multipart upload is due to be aborted. */
     public static boolean isUploadDue(Lifecycle lifecycle, String key, long startedMs, long nowMs) {
-        return anyEnabledRule(
-                lifecycle,
-                rule ->
-                        rule.abortDays() > 0
-                                && lifecycle.dueMs(startedMs, rule.abortDays()) <= nowMs
-                                && rule.filter().matches(key));
+        return hasPassed(
+                earliestMs(
+                        lifecycle,
+                        rule -> rule.abortDays() > 0 && rule.filter().matches(key),
+                        rule -> lifecycle.dueMs(startedMs, rule.abortDays())),
+                nowMs);
     }
 
     /**
@@ -112,16 +126,13 @@ public final class Expirations {
                                 : null);
     }
 
-    /**
-     * Returns when the rule expires a current version written at {@code writtenMs}, or null if it
-     * never does.
-     */
-    private static @Nullable Long dueMs(Lifecycle lifecycle, LifecycleRule rule, long writtenMs) {
+    /** Returns when the rule expires a current version written at {@code writtenMs}. */
+    private static long expiryMs(Lifecycle lifecycle, LifecycleRule rule, long writtenMs) {
         return switch (rule.expiration()) {
             case AfterDays(int days) -> lifecycle.dueMs(writtenMs, days);
             case OnDate(long fromMs) -> fromMs;
-            case ExpiredDeleteMarkers _ -> null;
-            case null -> null;
+            case ExpiredDeleteMarkers _ -> NEVER;
+            case null -> NEVER;
         };
     }
 
@@ -136,8 +147,18 @@ public final class Expirations {
         return rule.filter().matches(key, version.attributes().tags(), version.sizeBytes());
     }
 
-    private static boolean anyEnabledRule(Lifecycle lifecycle, Predicate<LifecycleRule> predicate) {
-        return lifecycle.rules().stream().anyMatch(rule -> rule.enabled() && predicate.test(rule));
+    private static boolean hasPassed(long dueMs, long nowMs) {
+        return dueMs != NEVER && dueMs <= nowMs;
+    }
+
+    private static long earliestMs(
+            Lifecycle lifecycle,
+            Predicate<LifecycleRule> applies,
+            ToLongFunction<LifecycleRule> dueMs) {
+        return lifecycle.rules().stream()
+                .filter(rule -> rule.enabled() && applies.test(rule))
+                .mapToLong(dueMs)
+                .reduce(NEVER, Math::min);
     }
 
     private static @Nullable Expiry earliestExpiry(

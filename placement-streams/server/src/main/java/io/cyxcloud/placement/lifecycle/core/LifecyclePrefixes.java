@@ -2,46 +2,63 @@ package io.cyxcloud.placement.lifecycle.core;
 
 import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.bucket.LifecycleRule;
-import io.cyxcloud.events.bucket.LifecycleRule.ExpiredDeleteMarkers;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The key prefixes that a lifecycle scan must visit. Each list is sorted, and no prefix in a list
  * starts with another.
- *
- * @param current prefixes under which current versions may expire
- * @param noncurrent prefixes under which noncurrent versions and delete markers may expire
- * @param uploads prefixes under which multipart uploads may be aborted
  */
-public record LifecyclePrefixes(
-        List<String> current, List<String> noncurrent, List<String> uploads) {
-    public LifecyclePrefixes {
-        current = List.copyOf(current);
-        noncurrent = List.copyOf(noncurrent);
-        uploads = List.copyOf(uploads);
+public final class LifecyclePrefixes {
+    private LifecyclePrefixes() {}
+
+    /** Returns the prefixes under which multipart uploads may be aborted. */
+    public static List<String> ofUploads(Lifecycle lifecycle) {
+        return disjoint(lifecycle.rules().stream().filter(rule -> rule.abortDays() > 0));
     }
 
-    public static LifecyclePrefixes of(Lifecycle lifecycle) {
-        return new LifecyclePrefixes(
-                prefixes(
-                        lifecycle,
-                        rule ->
+    /** Returns the prefixes under which a change of the rules may change a version's due time. */
+    public static List<String> changed(Lifecycle before, Lifecycle after) {
+        Set<LifecycleRule> kept = new HashSet<>();
+        if (before.dayMs() == after.dayMs()
+                && before.transitionMinimum() == after.transitionMinimum()) {
+            kept.addAll(before.rules());
+            kept.retainAll(new HashSet<>(after.rules()));
+        }
+        return disjoint(
+                Stream.concat(before.rules().stream(), after.rules().stream())
+                        .filter(rule -> !kept.contains(rule))
+                        .filter(rule ->
                                 rule.expiration() != null
-                                        && !(rule.expiration() instanceof ExpiredDeleteMarkers)),
-                prefixes(lifecycle, rule -> rule.expiration() != null || rule.noncurrentDays() > 0),
-                prefixes(lifecycle, rule -> rule.abortDays() > 0));
+                                        || !rule.transitions().isEmpty()
+                                        || actsOnNoncurrent(rule)));
     }
 
-    /** Returns the sorted, disjoint prefixes of the enabled rules that satisfy a condition. */
-    public static List<String> prefixes(Lifecycle lifecycle, Predicate<LifecycleRule> applies) {
+    /** Returns whether a rule may expire or move the noncurrent versions of a key. */
+    static boolean coversNoncurrent(Lifecycle lifecycle, String key) {
+        return lifecycle.rules().stream()
+                .anyMatch(rule ->
+                        rule.enabled() && actsOnNoncurrent(rule) && key.startsWith(prefix(rule)));
+    }
+
+    private static boolean actsOnNoncurrent(LifecycleRule rule) {
+        return rule.noncurrentDays() > 0 || !rule.noncurrentTransitions().isEmpty();
+    }
+
+    private static String prefix(LifecycleRule rule) {
+        return Objects.requireNonNullElse(rule.filter().prefix(), "");
+    }
+
+    private static List<String> disjoint(Stream<LifecycleRule> rules) {
         List<String> disjoint = new ArrayList<>();
-        lifecycle.rules().stream()
-                .filter(rule -> rule.enabled() && applies.test(rule))
-                .map(rule -> rule.filter().prefix() == null ? "" : rule.filter().prefix())
-                .sorted() // Sorting puts each prefix directly after the shorter prefix that covers
-                // it.
+        // Sorting puts each prefix directly after the shorter prefix that covers it.
+        rules.filter(LifecycleRule::enabled)
+                .map(LifecyclePrefixes::prefix)
+                .sorted()
                 .forEach(prefix -> {
                     if (disjoint.isEmpty() || !prefix.startsWith(disjoint.getLast())) {
                         disjoint.add(prefix);

@@ -12,7 +12,7 @@ import io.cyxcloud.placement.api.row.ObjectRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Evaluates the transitions of lifecycle rules. Each method returns the storage classes that a
@@ -31,18 +31,7 @@ public final class Transitions {
     public static List<String> ofCurrent(
             Lifecycle lifecycle, BucketRules rules, String key, ObjectRow row, long nowMs) {
         ObjectVersion version = row.version();
-        List<String> due =
-                due(
-                        lifecycle,
-                        key,
-                        version,
-                        LifecycleRule::transitions,
-                        action ->
-                                nowMs
-                                        >= (action.dateMs() != null
-                                                ? action.dateMs()
-                                                : lifecycle.dueMs(
-                                                        version.modifiedMs(), action.days())));
+        List<String> due = due(schedule(lifecycle, key, version), nowMs);
         boolean outlivesExpiry =
                 rules.versioning() == BucketVersioning.ENABLED || !row.nullVersion();
         return due.isEmpty() || outlivesExpiry || !Expirations.isDue(lifecycle, key, version, nowMs)
@@ -63,37 +52,56 @@ public final class Transitions {
             long sinceMs,
             int newerCount,
             long nowMs) {
-        return due(
-                lifecycle,
-                key,
-                version,
-                LifecycleRule::noncurrentTransitions,
-                action ->
-                        newerCount >= action.newerNoncurrent()
-                                && lifecycle.dueMs(sinceMs, action.days()) <= nowMs);
+        return due(schedule(lifecycle, key, version, sinceMs, newerCount), nowMs);
     }
 
-    private static List<String> due(
+    record Scheduled(LifecycleTransition action, long dueMs) {}
+
+    /** Returns the transitions that apply to a current version. */
+    static Stream<Scheduled> schedule(Lifecycle lifecycle, String key, ObjectVersion version) {
+        return applicable(lifecycle, key, version, LifecycleRule::transitions)
+                .map(action ->
+                        new Scheduled(
+                                action,
+                                action.dateMs() != null
+                                        ? action.dateMs()
+                                        : lifecycle.dueMs(version.modifiedMs(), action.days())));
+    }
+
+    /** Returns the transitions that apply to a noncurrent version. */
+    static Stream<Scheduled> schedule(
+            Lifecycle lifecycle, String key, ObjectVersion version, long sinceMs, int newerCount) {
+        return applicable(lifecycle, key, version, LifecycleRule::noncurrentTransitions)
+                .filter(action -> newerCount >= action.newerNoncurrent())
+                .map(action -> new Scheduled(action, lifecycle.dueMs(sinceMs, action.days())));
+    }
+
+    private static List<String> due(Stream<Scheduled> schedule, long nowMs) {
+        return schedule.filter(one -> one.dueMs() <= nowMs)
+                .map(Scheduled::action)
+                .sorted(LifecycleTransition.ORDER)
+                .map(LifecycleTransition::storageClass)
+                .toList();
+    }
+
+    private static Stream<LifecycleTransition> applicable(
             Lifecycle lifecycle,
             String key,
             ObjectVersion version,
-            Function<LifecycleRule, List<LifecycleTransition>> actions,
-            Predicate<LifecycleTransition> isDue) {
-        List<LifecycleTransition> due = new ArrayList<>();
+            Function<LifecycleRule, List<LifecycleTransition>> actions) {
+        List<LifecycleTransition> found = new ArrayList<>();
         for (LifecycleRule rule : lifecycle.rules()) {
             for (LifecycleTransition action : actions.apply(rule)) {
                 if (rule.enabled()
                         && action.canFollow(version.attributes().storageClass())
-                        && isDue.test(action)
                         && rule.filter()
                                 .matches(key, version.attributes().tags(), version.sizeBytes())
                         && version.sizeBytes() >= sizeBytesMin(lifecycle, rule.filter(), action)) {
-                    due.add(action);
+                    found.add(action);
                 }
             }
         }
-        due.sort(LifecycleTransition.ORDER);
-        return due.stream().map(LifecycleTransition::storageClass).toList();
+        return found.stream();
     }
 
     /** A filter with either size bound replaces the default minimum. */

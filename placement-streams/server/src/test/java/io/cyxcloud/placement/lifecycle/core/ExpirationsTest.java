@@ -89,17 +89,10 @@ class ExpirationsTest {
                 List.of("b/c", "b", "a/", "b/", "b").stream()
                         .map(p -> rule(p, true, LifecycleFilter.ofPrefix(p), new AfterDays(1)))
                         .toArray(LifecycleRule[]::new);
-        assertThat(LifecyclePrefixes.of(lifecycle(rules)))
-                .isEqualTo(
-                        new LifecyclePrefixes(List.of("a/", "b"), List.of("a/", "b"), List.of()));
-        Lifecycle markers =
-                lifecycle(
-                        rule(
-                                "m",
-                                true,
-                                LifecycleFilter.ofPrefix(null),
-                                new ExpiredDeleteMarkers(true)));
-        assertThat(LifecyclePrefixes.of(markers))
-                .isEqualTo(new LifecyclePrefixes(List.of(), List.of(""), List.of()));
+        assertThat(LifecyclePrefixes.changed(lifecycle(), lifecycle(rules)))
+                .containsExactly("a/", "b");
+        assertThat(LifecyclePrefixes.changed(lifecycle(rules), lifecycle(rules[2])))
+                .containsExactly("b");
+        assertThat(LifecyclePrefixes.ofUploads(lifecycle(rules))).isEmpty();
     }
 }
