@@ -70,8 +70,6 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     /** The next row of the scan that makes waiting rows due; null if there is no scan. */
     private @Nullable ChunkId wakeFrom;
 
-    private long rowCount;
-
     /** Runs only while the table has rows. */
     private OnDemandPunctuator ticks;
 
@@ -102,14 +100,10 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
             ticks.cancel();
         }
         ticks = new OnDemandPunctuator(taskContext, TICK, this::tick);
-        rowCount = 0;
         wakeFrom = RepairTable.FIRST; // The map may have changed while no task ran.
-        table.forEach((chunk, row) -> resume(chunk, row, taskContext.currentSystemTimeMs()));
-    }
-
-    private void countRows(int change) {
-        rowCount += change;
-        if (rowCount > 0) {
+        table.forEachInFlight(
+                (chunk, row) -> resume(chunk, row, taskContext.currentSystemTimeMs()));
+        if (table.hasRows()) {
             ticks.wake();
         }
     }
@@ -132,7 +126,6 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     private void resume(ChunkId chunk, RepairRow stored, long nowMs) {
         RepairRow row = RepairFold.withoutFutureTimes(stored, limits, nowMs);
         table.replace(chunk, stored, row);
-        countRows(1);
         RepairScheduled command = row.inFlight();
         if (command != null) {
             synchronized (load) {
@@ -175,7 +168,9 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
 
     private void updateRow(ChunkId chunk, @Nullable RepairRow before, @Nullable RepairRow after) {
         table.replace(chunk, before, after);
-        countRows((after == null ? 0 : 1) - (before == null ? 0 : 1));
+        if (after != null) {
+            ticks.wake();
+        }
         if (after == null || after.inFlight() == null) {
             synchronized (load) {
                 budgetFreed |= taskLoad.end(chunk);
@@ -200,7 +195,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         }
         expireLeases(nowMs); // first, because expired commands may hold the whole budget
         scheduleDue(nowMs, DECISIONS_PER_TICK_MAX);
-        return rowCount > 0;
+        return table.hasRows();
     }
 
     /**
@@ -225,9 +220,11 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     }
 
     /** Ends a wait for a target or for a failed disk. Leases and backoffs stay. */
-    private void wake(ChunkId chunk, RepairRow row, long nowMs) {
-        if (row.inFlight() == null && row.dueMs() > Math.max(nowMs, row.notBeforeMs())) {
-            table.replace(chunk, row, row.withDue(nowMs));
+    private void wake(ChunkId chunk, RepairRow stored, long nowMs) {
+        if (stored.inFlight() == null) {
+            RepairRow row = RepairFold.withoutFutureTimes(stored, limits, nowMs);
+            boolean isWaiting = row.dueMs() > Math.max(nowMs, row.notBeforeMs());
+            table.replace(chunk, stored, isWaiting ? row.withDue(nowMs) : row);
         }
     }
 

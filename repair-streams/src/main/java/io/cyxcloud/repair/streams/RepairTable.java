@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.utils.Bytes;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * move, and an index of due times by urgency. Used only by the task's thread.
  *
  * <pre>
+ * 'b' stream(16) chunk(4)                             a repair is in flight; empty value
  * 'c' stream(16) chunk(4)                             repair row
  * 'd' urgency(1) dueMs(8) stream(16) chunk(4)         empty value
  * </pre>
@@ -32,6 +34,7 @@ final class RepairTable {
     static final ChunkId FIRST = new ChunkId(new StreamId(new UUID(0, 0)), 0);
 
     private static final AvroCodec<RepairRow> ROW = AvroCodec.strict(RepairRow.class);
+    private static final byte IN_FLIGHT = 'b';
     private static final byte CHUNK = 'c';
     private static final byte DUE = 'd';
     private static final int CHUNK_BYTES = 20;
@@ -40,8 +43,13 @@ final class RepairTable {
 
     /**
      * Per urgency rank, a time before which nothing is due. Scans start there to skip tombstones.
+     * The store's iterators also pass those beyond their range, so a rank is not scanned before
+     * that time.
      */
     private final long[] dueFromMs = new long[Urgency.values().length];
+
+    /** No row has a lower key. */
+    private ChunkId lowest = FIRST;
 
     RepairTable(KeyValueStore<Bytes, byte[]> store) {
         this.store = store;
@@ -67,6 +75,13 @@ final class RepairTable {
             int rank = key.get(1);
             dueFromMs[rank] = Math.min(dueFromMs[rank], key.getLong(2));
         }
+        boolean isInFlight = after != null && after.inFlight() != null;
+        if (isInFlight != (before != null && before.inFlight() != null)) {
+            store.put(key(IN_FLIGHT, chunk), isInFlight ? new byte[0] : null);
+        }
+        if (after != null && key(chunk).compareTo(key(lowest)) < 0) {
+            lowest = chunk;
+        }
         if (!Objects.equals(before, after)) {
             store.put(key(chunk), after == null ? null : ROW.encode(after));
         }
@@ -78,26 +93,46 @@ final class RepairTable {
     List<ChunkId> due(Urgency urgency, long nowMs, int countMax) {
         List<ChunkId> due = new ArrayList<>();
         int rank = urgency.rank();
+        if (dueFromMs[rank] > nowMs) {
+            return due;
+        }
         Bytes from = Bytes.wrap(duePrefix(urgency, dueFromMs[rank]).array());
-        Bytes end = Bytes.wrap(duePrefix(urgency, nowMs + 1).array());
+        Bytes end = Bytes.wrap(duePrefix(urgency, Long.MAX_VALUE).array());
+        long firstMs = Long.MAX_VALUE;
         try (KeyValueIterator<Bytes, byte[]> rows = store.range(from, end)) {
             while (rows.hasNext() && due.size() < countMax) {
                 byte[] key = rows.next().key.get();
-                if (due.isEmpty()) {
-                    dueFromMs[rank] = ByteBuffer.wrap(key).getLong(2);
+                long dueMs = ByteBuffer.wrap(key).getLong(2);
+                firstMs = Math.min(firstMs, dueMs);
+                if (dueMs > nowMs) {
+                    break;
                 }
                 due.add(chunk(ByteBuffer.wrap(key, key.length - CHUNK_BYTES, CHUNK_BYTES)));
             }
         }
-        if (due.isEmpty()) {
-            dueFromMs[rank] = Math.max(dueFromMs[rank], nowMs + 1);
-        }
+        dueFromMs[rank] = firstMs;
         return due;
     }
 
-    /** Visits every row. The visitor may replace the row that it is given. */
-    void forEach(BiConsumer<ChunkId, RepairRow> visitor) {
-        var _ = forEach(FIRST, Integer.MAX_VALUE, visitor);
+    boolean hasRows() {
+        ChunkId first = forEach(lowest, 0, (_, _) -> {});
+        lowest = first == null ? lowest : first;
+        return first != null;
+    }
+
+    /**
+     * Visits the rows with a repair in flight. The visitor may replace the row that it is given.
+     */
+    void forEachInFlight(BiConsumer<ChunkId, RepairRow> visitor) {
+        List<ChunkId> chunks = new ArrayList<>();
+        Bytes end = Bytes.wrap(new byte[] {IN_FLIGHT + 1});
+        try (KeyValueIterator<Bytes, byte[]> rows = store.range(key(IN_FLIGHT, FIRST), end)) {
+            rows.forEachRemaining(
+                    row -> chunks.add(chunk(ByteBuffer.wrap(row.key.get(), 1, CHUNK_BYTES))));
+        }
+        for (ChunkId chunk : chunks) {
+            Optional.ofNullable(find(chunk)).ifPresent(row -> visitor.accept(chunk, row));
+        }
     }
 
     /**
@@ -141,8 +176,12 @@ final class RepairTable {
     }
 
     private static Bytes key(ChunkId chunk) {
+        return key(CHUNK, chunk);
+    }
+
+    private static Bytes key(byte table, ChunkId chunk) {
         byte[] key = new byte[1 + CHUNK_BYTES];
-        put(ByteBuffer.wrap(key).put(CHUNK), chunk);
+        put(ByteBuffer.wrap(key).put(table), chunk);
         return Bytes.wrap(key);
     }
 

@@ -30,6 +30,7 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.repair.core.RepairBudget;
 import io.cyxcloud.repair.core.RepairLimits;
 import io.cyxcloud.repair.core.RepairLoad;
+import io.cyxcloud.repair.core.Urgency;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,8 +49,10 @@ import org.apache.kafka.streams.TestOutputTopic;
 import org.apache.kafka.streams.TopologyTestDriver;
 import org.apache.kafka.streams.processor.api.MockProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
+import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.Stores;
+import org.apache.kafka.streams.state.internals.InMemoryKeyValueStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -280,6 +283,32 @@ class RepairTopologyTest {
         assertThat(context.forwarded()).as("a clock that was ahead delays no repair").hasSize(1);
         task.close();
         store.close();
+    }
+
+    @Test
+    void aStartReadsNoWaitingRowAndAnIdleUrgencyIsScannedOnce() {
+        List<Bytes> scans = new ArrayList<>();
+        var store =
+                new InMemoryKeyValueStore(RepairTopology.REPAIR_STORE) {
+                    @Override
+                    public synchronized KeyValueIterator<Bytes, byte[]> range(
+                            Bytes from, Bytes to) {
+                        scans.add(from);
+                        return super.range(from, to);
+                    }
+                };
+        RepairTable table = new RepairTable(store);
+        for (int tick = 0; tick < 10; tick++) {
+            assertThat(table.due(Urgency.values()[0], NOW_MS + tick, 1)).isEmpty();
+        }
+        assertThat(scans).hasSize(1);
+
+        byte[] undecodable = Arrays.copyOf(new byte[] {'c'}, 21);
+        store.put(Bytes.wrap(undecodable), undecodable);
+        MockProcessorContext<byte[], byte[]> context = new MockProcessorContext<>();
+        context.addStateStore(store);
+        new RepairProcessor(LIMITS, load, RepairTopologyTest::map, () -> 1).init(context);
+        assertThat(context.scheduledPunctuators()).hasSize(1);
     }
 
     @Test
