@@ -22,9 +22,11 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -261,7 +263,7 @@ public final class RocksStore implements AutoCloseable {
         db.cancelAllBackgroundWork(false);
         long stamp = handles.writeLock();
         try {
-            iterators.forEach(range -> range.rows.close());
+            iterators.forEach(Range::free);
             db.close();
             noWal.close();
             options.close();
@@ -300,11 +302,15 @@ public final class RocksStore implements AutoCloseable {
         }
     }
 
-    /** Moves only when the caller asks for another row, because a move may pass many tombstones. */
+    /**
+     * Moves only when the caller asks for another row, because a move may pass many tombstones. The
+     * bound keeps it from passing those beyond the range, such as the head of the next queue.
+     */
     private final class Range implements KeyValueIterator<Bytes, byte[]> {
-        private final RocksIterator rows = db.newIterator();
+        private final ReadOptions reading = new ReadOptions();
+        private final Slice bound;
+        private final RocksIterator rows;
         private final byte[] first;
-        private final byte[] last;
         private final boolean backward;
         private @Nullable KeyValue<Bytes, byte[]> ahead;
         private boolean started;
@@ -312,7 +318,12 @@ public final class RocksStore implements AutoCloseable {
 
         Range(byte[] from, byte[] to, boolean backward) {
             this.first = backward ? to : from;
-            this.last = backward ? from : to;
+            this.bound = new Slice(backward ? from : Arrays.copyOf(to, to.length + 1));
+            this.rows =
+                    db.newIterator(
+                            backward
+                                    ? reading.setIterateLowerBound(bound)
+                                    : reading.setIterateUpperBound(bound));
             this.backward = backward;
             iterators.add(this);
         }
@@ -337,11 +348,7 @@ public final class RocksStore implements AutoCloseable {
             }
             started = true;
             if (rows.isValid()) {
-                byte[] key = rows.key();
-                int order = Arrays.compareUnsigned(key, last);
-                if (backward ? order >= 0 : order <= 0) {
-                    ahead = KeyValue.pair(Bytes.wrap(key), rows.value());
-                }
+                ahead = KeyValue.pair(Bytes.wrap(rows.key()), rows.value());
             } else {
                 rows.status(); // A read error must not look like the end of the range.
             }
@@ -360,6 +367,12 @@ public final class RocksStore implements AutoCloseable {
             return peek().key;
         }
 
+        private void free() {
+            rows.close();
+            reading.close();
+            bound.close();
+        }
+
         private KeyValue<Bytes, byte[]> peek() {
             if (!hasNext() || ahead == null) {
                 throw new NoSuchElementException();
@@ -373,7 +386,7 @@ public final class RocksStore implements AutoCloseable {
             long stamp = handles.readLock();
             try {
                 iterators.remove(this);
-                rows.close(); // Has no effect if the store has closed it.
+                free(); // Has no effect if the store has closed it.
             } finally {
                 handles.unlockRead(stamp);
             }

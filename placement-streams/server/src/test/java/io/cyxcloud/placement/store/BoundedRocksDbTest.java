@@ -3,8 +3,13 @@ package io.cyxcloud.placement.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.PerfLevel;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 class BoundedRocksDbTest {
     private static final long BUDGET_BYTES = 100L << 20;
@@ -22,6 +27,32 @@ class BoundedRocksDbTest {
             assertThat(other.property("rocksdb.block-cache-capacity")).isEqualTo(BUDGET_BYTES);
             one.put(new byte[1], new byte[2 << 20]);
             assertThat(other.property("rocksdb.block-cache-usage")).isGreaterThan(2 << 20);
+        }
+    }
+
+    @Test
+    void aScanPassesNoTombstoneOutsideItsRange() throws RocksDBException {
+        Bytes live = Bytes.wrap(new byte[] {50});
+        // The counters belong to the thread, so any database shows them.
+        try (RocksStore store = open("one");
+                RocksDB meter = RocksDB.open(directory.resolve("meter").toString())) {
+            for (byte key = 0; key < 100; key++) {
+                store.put(new byte[] {key}, key == 50 ? new byte[0] : null);
+            }
+            meter.setPerfLevel(PerfLevel.ENABLE_COUNT);
+            meter.getPerfContext().reset();
+            for (boolean backward : List.of(false, true)) {
+                try (var rows = store.range(live, live, backward)) {
+                    assertThat(rows.next().key).isEqualTo(live);
+                    assertThat(rows.hasNext()).isFalse();
+                }
+            }
+            assertThat(meter.getPerfContext().getInternalDeleteSkippedCount()).isZero();
+
+            try (var rows = store.range(live, Bytes.wrap(new byte[] {60}), true)) {
+                assertThat(rows.hasNext()).isTrue();
+            }
+            assertThat(meter.getPerfContext().getInternalDeleteSkippedCount()).isEqualTo(10);
         }
     }
 }
