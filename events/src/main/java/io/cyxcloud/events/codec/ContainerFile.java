@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.AvroTypeException;
 import org.apache.avro.Schema;
@@ -95,26 +95,30 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
     }
 
     /**
-     * Passes the fields of each record to the sink, for a type that consists of two byte strings.
-     * It creates no records, which makes it several times as fast as {@link #read}. The sink may
-     * keep the arrays.
+     * Returns the key and the value of each record, and then null, for a type that consists of a
+     * byte string and an optional one. It creates no records, which makes it several times as fast
+     * as {@link #read}, and decompresses one block at a time. The caller may keep the arrays.
      *
-     * @throws UnreadableRecordException if the bytes are not a container file with exactly the
-     *     codec's schema
+     * @throws UnreadableRecordException also from the result, if the bytes are not a container file
+     *     with exactly the codec's schema
      * @throws IllegalArgumentException if the codec's type has other fields
      */
-    public static void readPairs(byte[] file, AvroCodec<?> codec, BiConsumer<byte[], byte[]> sink) {
+    public static Supplier<byte @Nullable [][]> pairs(byte[] file, AvroCodec<?> codec) {
         Schema schema = codec.schema();
         var types = schema.getFields().stream().map(field -> field.schema().getType()).toList();
-        if (!types.equals(List.of(Schema.Type.BYTES, Schema.Type.BYTES))) {
+        if (!types.equals(List.of(Schema.Type.BYTES, Schema.Type.UNION))) {
             throw new IllegalArgumentException(schema.getName() + " has the fields " + types);
         }
-        try (DataFileStream<byte[][]> pairs =
-                new DataFileStream<>(new ByteArrayInputStream(file), new PairReader(schema))) {
-            while (pairs.hasNext()) {
-                byte[][] pair = pairs.next();
-                sink.accept(pair[0], pair[1]);
-            }
+        try {
+            var pairs =
+                    new DataFileStream<>(new ByteArrayInputStream(file), new PairReader(schema));
+            return () -> {
+                try {
+                    return pairs.hasNext() ? pairs.next() : null;
+                } catch (AvroRuntimeException e) {
+                    throw unreadable(codec, e);
+                }
+            };
         } catch (IOException | AvroRuntimeException e) {
             throw unreadable(codec, e);
         }
@@ -136,7 +140,7 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
 
         @Override
         public byte[][] read(byte @Nullable [][] reuse, Decoder in) throws IOException {
-            return new byte[][] {bytes(in), bytes(in)};
+            return new byte[][] {bytes(in), in.readIndex() == 0 ? null : bytes(in)};
         }
 
         @SuppressWarnings("ByteBufferBackingArray") // Avro allocates a buffer of the exact size.

@@ -10,8 +10,9 @@ import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
-import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.apache.avro.file.DataFileStream;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericRecord;
@@ -59,23 +60,22 @@ class ContainerFileTest {
             for (int length = 0; length < 1_000; length++) {
                 byte[] value = new byte[length];
                 random.nextBytes(value);
-                rows.add(new StateRow(Bytes.copyOf(new byte[length % 7]), Bytes.copyOf(value)));
+                rows.add(
+                        new StateRow(
+                                Bytes.copyOf(new byte[length % 7]),
+                                length % 5 == 1 ? null : Bytes.copyOf(value)));
                 out.add(rows.getLast());
             }
             file = out.finish();
         }
-        List<StateRow> read = new ArrayList<>();
-        BiConsumer<byte[], byte[]> sink =
-                (key, value) -> read.add(new StateRow(Bytes.copyOf(key), Bytes.copyOf(value)));
-        ContainerFile.readPairs(file, codec, sink);
+        List<StateRow> read = pairs(file, codec);
         assertThat(read).as("-Dseed=%d", seed).isEqualTo(rows);
 
         for (byte[] bad : List.of(Arrays.copyOf(file, file.length - 1), file(records()))) {
-            assertThatThrownBy(() -> ContainerFile.readPairs(bad, codec, sink))
+            assertThatThrownBy(() -> pairs(bad, codec))
                     .isInstanceOf(UnreadableRecordException.class);
         }
-        assertThatThrownBy(() -> ContainerFile.readPairs(file, CODEC, sink))
-                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> pairs(file, CODEC)).isInstanceOf(IllegalArgumentException.class);
     }
 
     private List<LoggedRecord> records() {
@@ -98,5 +98,15 @@ class ContainerFileTest {
         List<LoggedRecord> read = new ArrayList<>();
         ContainerFile.read(file, CODEC, read::add);
         return read;
+    }
+
+    private static List<StateRow> pairs(byte[] file, AvroCodec<?> codec) {
+        return Stream.generate(ContainerFile.pairs(file, codec))
+                .takeWhile(Objects::nonNull)
+                .map(pair ->
+                        new StateRow(
+                                Bytes.copyOf(pair[0]),
+                                pair[1] == null ? null : Bytes.copyOf(pair[1])))
+                .toList();
     }
 }

@@ -4,6 +4,10 @@ import static io.cyxcloud.testkit.cluster.TestBucketClient.content;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cyxcloud.backup.format.DirectoryBackupStore;
+import io.cyxcloud.backup.format.EncryptedBackupStore;
+import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.restore.RestorePlanner;
 import io.cyxcloud.e2e.history.DiskSearch.Hit;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.EventTail;
@@ -52,6 +56,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -118,6 +123,7 @@ class PurgedDataIT {
 
     @Test
     void noDiskAndNoRecoveryToolYieldsAPurgedObject() throws Exception {
+        fillPartitions();
         put("inline", 5_000).join();
         List<String> neighbours = putPack();
         putMultipart();
@@ -166,7 +172,33 @@ class PurgedDataIT {
         assertThat(context.metadata(config).findAsOf(bucket(), "deleted", beforeDeleteMs).row())
                 .isNotNull();
         assertNoToolRecoversThem(neighbours);
+        assertAnExportCopiesOnlyNewFiles();
         assertAPurgeWaitsForAReplacedDisk();
+    }
+
+    /** Only images of some size share their files with later checkpoints. */
+    private void fillPartitions() {
+        Map<String, String> metadata = Map.of("filler", "x".repeat(2_000));
+        for (int batch = 0; batch < 5 * context.metadata(config).objectPartitions(); batch++) {
+            String prefix = "filler-" + batch + "-";
+            IntStream.range(0, 20)
+                    .mapToObj(i ->
+                            s3.putObject(
+                                    b -> b.bucket(BUCKET).key(prefix + i).metadata(metadata),
+                                    AsyncRequestBody.empty()))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+    }
+
+    private void assertAnExportCopiesOnlyNewFiles() throws IOException {
+        Path export = directory.resolve("recovered/export");
+        cyxcloud("log", "checkpoint");
+        cyxcloud("log", "export", "--to", export.toString());
+        var files = new EncryptedBackupStore(new DirectoryBackupStore(export), keys());
+        var newest =
+                Objects.requireNonNull(RestorePlanner.choose(files, null, _ -> {}).checkpoint());
+        assertThat(LogBackup.addedBy(newest)).hasSizeLessThan(newest.files().size());
     }
 
     /** The server formats a missing directory without asking, so nobody has given the disk up. */
@@ -216,6 +248,7 @@ class PurgedDataIT {
                             hit.needle().equals("inline tag") && hit.place().contains(place));
         }
         assertThat(search.inBackup(copyDisks("before"), keys()))
+                .anyMatch(hit -> hit.place().endsWith("-copy.avro"))
                 .extracting(Hit::needle)
                 .contains("inline ciphertext", "packed metadata", "multipart key");
     }

@@ -111,7 +111,8 @@ class CheckpointIT {
                                 process.foregroundLog(),
                                 files,
                                 directory.resolve("sort"),
-                                this::scanSavedImage);
+                                this::scanSavedImage,
+                                _ -> {});
                 backup = new LogBackup(files, new LogIdentity(process.kafka(), admin).current());
                 offsets = new CausalEndOffsets(admin);
                 objects.createBucket();
@@ -198,17 +199,17 @@ class CheckpointIT {
         }
         assertThat(backup.checkpoints().subList(1, 3)).isEqualTo(before.subList(0, 2));
         assertThat(backup.checkpoints())
-                .as("the previous one is now the older of the pair")
-                .hasSize(3);
+                .as("nothing is deleted until the two newest are intact")
+                .hasSize(before.size() + 1);
         assertReplayMatchesLiveState("after-damage");
     }
 
     private void replacesBothCheckpoints() throws Exception {
         for (StoreImage image : backup.checkpoint(backup.checkpoints().getFirst()).stores()) {
             List<StateRow> rows = savedImages.computeIfAbsent(image, _ -> new ArrayList<>());
-            for (BackupFile file : image.files()) {
-                backup.read(file, LogBackup.ROWS, rows::add);
-            }
+            backup.readRows(
+                    image,
+                    (key, value) -> rows.add(new StateRow(Bytes.copyOf(key), Bytes.copyOf(value))));
         }
         for (String name : backup.checkpoints()) {
             backup.files().delete(name);
@@ -341,9 +342,10 @@ class CheckpointIT {
                                                                 Bytes.copyOf(key),
                                                                 Bytes.copyOf(record.value()))));
                 List<StateRow> rows = new ArrayList<>();
-                for (BackupFile file : image.files()) {
-                    backup.read(file, LogBackup.ROWS, rows::add);
-                }
+                backup.readRows(
+                        image,
+                        (key, value) ->
+                                rows.add(new StateRow(Bytes.copyOf(key), Bytes.copyOf(value))));
                 assertThat(rows).as("%s", changelog).containsExactlyElementsOf(expected.values());
             }
         }

@@ -151,6 +151,8 @@ class LogExportIT {
                                             StepManifest.FORMAT,
                                             1,
                                             1,
+                                            0,
+                                            1,
                                             1,
                                             List.of(),
                                             ends,

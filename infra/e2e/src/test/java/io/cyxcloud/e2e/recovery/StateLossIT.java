@@ -126,7 +126,8 @@ class StateLossIT {
                                         process.foregroundLog(),
                                         files,
                                         sortDir,
-                                        LiveRows.NONE),
+                                        LiveRows.NONE,
+                                        _ -> {}),
                                 () -> true,
                                 List.of());
                 LogReader reader = new LogReader(cluster.kafka(), Map.of())) {

@@ -84,7 +84,12 @@ public enum Metric {
     CLUSTER_STORED_BYTES(Type.GAUGE, "", "Logical size of all objects"),
     LOG_BYTES(Type.GAUGE, "", "Size of the truncated topics and changelogs, per replica"),
     LOG_BYTES_MAX(Type.GAUGE, "", "Value of log.retentionSize"),
-    LOG_CHECKPOINT_BYTES(Type.GAUGE, "", "Size of the newest checkpoint, without parity"),
+    LOG_CHECKPOINT_BYTES(
+            Type.GAUGE, "", "Size of the newest checkpoint, without second copies and parity"),
+    LOG_CHECKPOINT_WRITTEN_BYTES(
+            Type.COUNTER,
+            "",
+            "Bytes written to the files of checkpoints, with second copies, without parity"),
     LOG_CHECKPOINT_AGE_SECONDS(
             Type.GAUGE, "", "Age of the newest verified checkpoint; it grows on an idle cluster"),
     LOG_RECOVERY_POINT_AGE_SECONDS(

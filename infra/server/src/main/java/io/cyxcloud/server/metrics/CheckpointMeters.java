@@ -5,6 +5,7 @@ import io.cyxcloud.runtime.metrics.MeterGroup;
 import io.cyxcloud.runtime.metrics.Metric;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
@@ -27,6 +28,12 @@ public final class CheckpointMeters {
         gauge.accept(Metric.LOG_CHECKPOINT_AGE_SECONDS, one -> age(one.checkpointMs()));
         gauge.accept(Metric.LOG_RECOVERY_POINT_AGE_SECONDS, one -> age(one.recoveryPointMs()));
         gauge.accept(Metric.LOG_BACKUP_FAILING, one -> one.failure().isEmpty() ? 0 : 1);
+    }
+
+    /** Registers the counter of the bytes that this instance writes to checkpoints. */
+    public static LongConsumer written(MeterGroup group) {
+        var counter = group.counter(Metric.LOG_CHECKPOINT_WRITTEN_BYTES);
+        return sizeBytes -> counter.increment((double) sizeBytes);
     }
 
     private static double age(long timeMs) {

@@ -111,7 +111,8 @@ final class PlacementRole {
                         context.foregroundLog(),
                         files,
                         config.machine().metadataDir().resolve("sort"),
-                        service.liveRows());
+                        service.liveRows(),
+                        CheckpointMeters.written(parts.add(context.meters())));
         StorePurgeAgent agent =
                 parts.add(
                         new StorePurgeAgent(
@@ -185,6 +186,7 @@ final class PlacementRole {
                 startCheckpoints(name, config, context, service, files, parts);
             } else {
                 CheckpointMeters.watch(parts.add(context.meters()), Optional::empty);
+                var _ = CheckpointMeters.written(parts.add(context.meters()));
             }
         } catch (IOException | InterruptedException | RuntimeException e) {
             parts.close();

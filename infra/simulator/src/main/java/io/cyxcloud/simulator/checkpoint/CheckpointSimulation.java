@@ -71,8 +71,11 @@ public final class CheckpointSimulation {
         IntStream.range(0, QUIET_OPERATIONS).forEach(_ -> advance(leader));
         long lastStep = cluster.stepManifests.lastKey();
         IntStream.range(0, QUIET_OPERATIONS).forEach(_ -> advance(leader));
+        Set<Long> used = new HashSet<>();
+        cluster.checkpointManifests.values().forEach(one -> used.addAll(one.files()));
         if (cluster.stepManifests.lastKey() != lastStep
-                || cluster.checkpointData.size() != 2
+                || cluster.checkpointManifests.size() != 2
+                || !cluster.checkpointData.equals(used)
                 || cluster.changelogBegin != cluster.end()) {
             throw new IllegalStateException("the backup of an idle cluster does not settle");
         }

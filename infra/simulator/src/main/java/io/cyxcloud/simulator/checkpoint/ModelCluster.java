@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The durable state that leaders share: a command partition, its store's changelog, the archive and
@@ -27,12 +28,27 @@ final class ModelCluster {
     /** A step's range of commands. */
     record Step(int start, int end) {}
 
-    /** The state after {@code cut} commands, and the commands from {@code start} to {@code end}. */
-    record Checkpoint(long number, long createdMs, long state, int cut, int start, int end) {
+    /**
+     * The state after {@code cut} commands, and the commands from {@code start} to {@code end}.
+     * Each data file has the number of the checkpoint that added it.
+     */
+    record Checkpoint(
+            long number,
+            long createdMs,
+            long state,
+            int cut,
+            int start,
+            int end,
+            long parent,
+            Set<Long> files) {
+        static final Checkpoint ORIGIN = new Checkpoint(0, 0, 0, 0, 0, 0, 0, Set.of());
+
         KeptCheckpoints.Coverage<Partition> coverage() {
             return new KeptCheckpoints.Coverage<>(
                     number,
-                    Map.of(Partition.COMMANDS, (long) start, Partition.CHANGELOG, (long) cut));
+                    parent,
+                    Map.of(Partition.COMMANDS, (long) start, Partition.CHANGELOG, (long) cut),
+                    files.stream().map(String::valueOf).collect(Collectors.toSet()));
         }
     }
 
@@ -76,6 +92,14 @@ final class ModelCluster {
     }
 
     boolean isIntact(long checkpoint) {
+        Checkpoint manifest = checkpointManifests.get(checkpoint);
+        return manifest != null
+                && looksIntact(checkpoint)
+                && checkpointData.containsAll(manifest.files);
+    }
+
+    /** Ignores the files of earlier checkpoints, as a leader does until it finds damage. */
+    boolean looksIntact(long checkpoint) {
         return checkpointManifests.containsKey(checkpoint)
                 && checkpointData.contains(checkpoint)
                 && !damaged.contains(checkpoint);
@@ -92,7 +116,7 @@ final class ModelCluster {
                 checkpointManifests.descendingMap().values().stream()
                         .filter(checkpoint -> isIntact(checkpoint.number))
                         .findFirst()
-                        .orElse(new Checkpoint(0, 0, 0, 0, 0, 0));
+                        .orElse(Checkpoint.ORIGIN);
         if (commandsBegin > archived) {
             return Optional.of("commands were truncated before they were archived");
         }

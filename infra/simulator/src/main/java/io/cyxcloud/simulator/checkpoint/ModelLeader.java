@@ -9,6 +9,7 @@ import io.cyxcloud.simulator.checkpoint.ModelCluster.Partition;
 import io.cyxcloud.simulator.checkpoint.ModelCluster.Step;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,7 +28,8 @@ final class ModelLeader {
         NONE,
         TRUNCATES_TO_NEWER,
         TRUSTS_MANIFESTS,
-        IGNORES_ARCHIVE
+        IGNORES_ARCHIVE,
+        DELETES_SHARED_FILES
     }
 
     private final ModelCluster cluster;
@@ -35,6 +37,7 @@ final class ModelLeader {
     private final Defect defect;
     private final Deque<Runnable> operations = new ArrayDeque<>();
     private List<Checkpoint> verified = List.of();
+    private List<Long> listed = List.of();
     private long lastStep = -1;
     private int stepEnd;
     private int archived;
@@ -66,7 +69,9 @@ final class ModelLeader {
                         cluster.changedMs,
                         verified.isEmpty() ? 0 : verified.getFirst().createdMs(),
                         verified.size() < 2 ? 0 : verified.getLast().createdMs());
-        boolean damaged = !cluster.newestTwo().stream().allMatch(cluster::isIntact);
+        boolean damaged =
+                !cluster.newestTwo().stream().allMatch(cluster::looksIntact)
+                        || (verified.size() == 2 && kept().isEmpty());
         if (schedule.due(true, damaged, times, new CheckpointSchedule.Growth(0, 0, 0))
                 .isPresent()) {
             Stream.of(CheckpointStage.values()).forEach(this::enqueue);
@@ -116,10 +121,14 @@ final class ModelLeader {
     }
 
     private void verify() {
+        listed = cluster.newestTwo();
+        boolean isTrusted = listed.stream().allMatch(cluster::looksIntact);
         verified =
                 cluster.checkpointManifests.descendingMap().values().stream()
                         .filter(one ->
-                                defect == Defect.TRUSTS_MANIFESTS || cluster.isIntact(one.number()))
+                                defect == Defect.TRUSTS_MANIFESTS
+                                        || isTrusted
+                                        || cluster.isIntact(one.number()))
                         .limit(2)
                         .toList();
     }
@@ -154,10 +163,13 @@ final class ModelLeader {
     }
 
     private void writeFiles() {
-        Checkpoint base =
-                verified.isEmpty() ? new Checkpoint(0, 0, 0, 0, 0, 0) : verified.getFirst();
+        Checkpoint base = verified.isEmpty() ? Checkpoint.ORIGIN : verified.getFirst();
+        boolean shares = cluster.newestTwo().indexOf(base.number()) == 0;
         if (require(
-                (verified.isEmpty() || cluster.isIntact(base.number()))
+                (verified.isEmpty()
+                                || (shares
+                                        ? cluster.looksIntact(base.number())
+                                        : cluster.isIntact(base.number())))
                         && cluster.changelogBegin <= base.cut()
                         && base.cut() <= cut)) {
             long start =
@@ -166,13 +178,29 @@ final class ModelLeader {
                             defect == Defect.IGNORES_ARCHIVE ? stepEnd : archived,
                             List.of(Math.max(0L, cut - 1), (long) stepEnd));
             long state = cluster.fold(base.state(), base.cut(), cut);
-            written = new Checkpoint(lastStep, createdMs, state, cut, (int) start, stepEnd);
+            Set<Long> files = new HashSet<>(base.files());
+            files.removeIf(file -> !shares || (file + cut + lastStep) % 3 == 0); // merged
+            files.add(lastStep);
+            written =
+                    new Checkpoint(
+                            lastStep,
+                            createdMs,
+                            state,
+                            cut,
+                            (int) start,
+                            stepEnd,
+                            base.number(),
+                            files);
             cluster.checkpointData.add(lastStep);
         }
     }
 
     private Optional<KeptCheckpoints<Partition>> kept() {
-        return KeptCheckpoints.of(verified.stream().map(Checkpoint::coverage).toList());
+        return KeptCheckpoints.of(
+                verified.stream()
+                        .filter(one -> listed.contains(one.number()))
+                        .map(Checkpoint::coverage)
+                        .toList());
     }
 
     private void truncate(Partition partition) {
@@ -190,15 +218,20 @@ final class ModelLeader {
     }
 
     private void enqueueDeletions(KeptCheckpoints<Partition> kept) {
-        enqueueDeletions(kept, FileKind.CHECKPOINT, cluster.checkpointManifests.keySet());
-        enqueueDeletions(kept, FileKind.CHECKPOINT, cluster.checkpointData);
-        enqueueDeletions(kept, FileKind.STEP_RECORDS, cluster.stepRecords);
-        enqueueDeletions(kept, FileKind.STEP_MANIFEST, cluster.stepManifests.keySet());
+        enqueueDeletions(kept, FileKind.CHECKPOINT, cluster.checkpointManifests.keySet(), false);
+        enqueueDeletions(
+                kept,
+                FileKind.CHECKPOINT,
+                cluster.checkpointData,
+                defect != Defect.DELETES_SHARED_FILES);
+        enqueueDeletions(kept, FileKind.STEP_RECORDS, cluster.stepRecords, false);
+        enqueueDeletions(kept, FileKind.STEP_MANIFEST, cluster.stepManifests.keySet(), false);
     }
 
-    private void enqueueDeletions(KeptCheckpoints<Partition> kept, FileKind kind, Set<Long> files) {
+    private void enqueueDeletions(
+            KeptCheckpoints<Partition> kept, FileKind kind, Set<Long> files, boolean isData) {
         files.stream()
-                .filter(number -> kept.isObsolete(kind, number))
+                .filter(number -> kept.isObsolete(kind, number, isData ? number.toString() : ""))
                 .forEach(number -> operations.add(() -> files.remove(number)));
     }
 

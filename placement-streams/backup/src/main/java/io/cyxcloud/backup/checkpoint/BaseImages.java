@@ -1,10 +1,9 @@
 package io.cyxcloud.backup.checkpoint;
 
 import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.format.RowCursor;
 import io.cyxcloud.backup.format.core.CheckpointManifest;
 import io.cyxcloud.backup.format.core.StoreImage;
-import io.cyxcloud.events.log.StateRow;
-import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.store.LiveRows;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -88,6 +87,10 @@ final class BaseImages {
         }
     }
 
+    boolean hasCopies() {
+        return copyNumber > 0;
+    }
+
     private StoreImage copy(String store, TopicPartition changelog, long beginning)
             throws IOException, InterruptedException {
         if (copyNumber == 0) {
@@ -95,24 +98,14 @@ final class BaseImages {
             steps.open();
             copyNumber = steps.write().number();
         }
-        try (DataFiles<StateRow> out = new DataFiles<>(backup, copyNumber, LogBackup.ROWS)) {
-            LiveRows.Sink sink =
-                    (key, value) -> {
-                        out.add(
-                                new StateRow(Bytes.copyOf(key), Bytes.copyOf(value)),
-                                key.length + value.length);
-                        if (out.isFull()) {
-                            var _ = out.flush();
-                            progress.proceed();
-                        }
-                    };
-            long from = liveRows.scan(store, changelog.partition(), sink).orElse(-1);
-            if (from < beginning) {
-                throw new OperatorException(
-                        "no readable checkpoint has the truncated records of %s, and the leading instance has no current store of it. Bring back all disks, and keep the metadata instances' state directories"
-                                .formatted(changelog));
-            }
-            return new StoreImage(store, changelog.partition(), from, out.flush());
+        RunWriter out = new RunWriter(backup, copyNumber, progress);
+        LiveRows.Sink sink = (key, value) -> out.add(new RowCursor.Change(key, value));
+        long from = liveRows.scan(store, changelog.partition(), sink).orElse(-1);
+        if (from < beginning) {
+            throw new OperatorException(
+                    "no readable checkpoint has the truncated records of %s, and the leading instance has no current store of it. Bring back all disks, and keep the metadata instances' state directories"
+                            .formatted(changelog));
         }
+        return new StoreImage(store, changelog.partition(), from, out.finish());
     }
 }

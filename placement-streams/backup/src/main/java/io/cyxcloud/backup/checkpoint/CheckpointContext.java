@@ -9,6 +9,7 @@ import io.cyxcloud.runtime.config.LogConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /**
  * What the checkpoint leader works with. It owns none of it.
@@ -16,6 +17,7 @@ import java.util.Map;
  * @param tempDirectory holds sorted runs, which are unlinked as soon as they are opened, and the
  *     offsets of a baseline that is being written
  * @param liveRows read only if no checkpoint covers the beginning of a changelog
+ * @param written receives the size in bytes of each new file of a checkpoint, on any thread
  */
 public record CheckpointContext(
         LogConfig config,
@@ -23,7 +25,8 @@ public record CheckpointContext(
         EventLog log,
         ClusterFiles files,
         Path tempDirectory,
-        LiveRows liveRows) {
+        LiveRows liveRows,
+        LongConsumer written) {
     /**
      * Checks the settings.
      *

@@ -177,19 +177,20 @@ final class CheckpointCycle {
         return schedule.due(
                 // The steps of a new generation may begin with events that were derived again.
                 hasBase() && (backup.id().generation() == 0 || !kept.isEmpty()),
-                verified.isOneOfNewestDamaged(),
+                verified.needsReplacement(),
                 new CheckpointSchedule.Times(
                         System.currentTimeMillis(),
                         steps.changedMs(),
                         kept.isEmpty() ? steps.firstStepMs() : kept.getFirst().createdMs(),
-                        kept.size() < 2 ? 0 : kept.getLast().createdMs()),
+                        kept.size() < 2 ? 0 : kept.getLast().erasedMs()),
                 new CheckpointSchedule.Growth(grownBytes, changelogRecords, rowCount));
     }
 
     /**
      * Writes and verifies a checkpoint.
      *
-     * @param current whether the stores must have folded every command before the call
+     * @param current whether the stores must have folded every command before the call, and the
+     *     images must be erased
      * @return the offsets of the records that {@link SegmentRoll} appended
      */
     private Map<TopicPartition, Long> write(boolean current)
@@ -210,7 +211,8 @@ final class CheckpointCycle {
         archive(topics.archived());
 
         progress.enter(CheckpointStage.CUT);
-        Map<TopicPartition, StoreImage> base = bases.find(newest().orElse(null));
+        CheckpointManifest parent = newest().orElse(null);
+        Map<TopicPartition, StoreImage> base = bases.find(parent);
         steps.open();
         Cuts cuts = Cuts.take(context.kafka(), admin, topics);
 
@@ -221,9 +223,9 @@ final class CheckpointCycle {
         abandoned = step.number();
         try (var files = new CheckpointFiles(context, backup, topics, step, cuts, progress)) {
             progress.enter(CheckpointStage.FILES);
-            manifest = files.write(base, archived);
+            manifest = files.write(parent, mode(current, cuts), base, archived);
         } catch (OperatorException e) {
-            verified.invalidate(); // The base may have been damaged since it was verified.
+            verified.distrust(); // The base may have been damaged since it was verified.
             throw e;
         }
 
@@ -242,6 +244,15 @@ final class CheckpointCycle {
         cover();
         verified.refresh(progress);
         return rolled;
+    }
+
+    private ImageWriter.Mode mode(boolean mustErase, Cuts cuts) throws IOException {
+        CheckpointManifest parent = verified.shareable().orElse(null);
+        if (parent == null || bases.hasCopies()) {
+            return ImageWriter.Mode.REWRITE;
+        }
+        boolean isDue = Math.abs(cuts.createdMs() - parent.erasedMs()) >= schedule.intervalMs();
+        return mustErase || isDue ? ImageWriter.Mode.ERASE : ImageWriter.Mode.SHARE;
     }
 
     /** No other leader can have used these files, because they have no manifest. */
@@ -317,7 +328,7 @@ final class CheckpointCycle {
                 cover(); // Otherwise a recovery would find these files lost.
             }
         }
-        truncation.onRemoved(kept, verified.newest().getLast().createdMs());
+        truncation.onRemoved(kept, verified.newest().getLast().erasedMs());
         return deleted;
     }
 

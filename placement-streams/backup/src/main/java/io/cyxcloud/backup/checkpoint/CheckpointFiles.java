@@ -3,6 +3,7 @@ package io.cyxcloud.backup.checkpoint;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.LogExport;
 import io.cyxcloud.backup.format.Offsets;
+import io.cyxcloud.backup.format.RowCursor.Change;
 import io.cyxcloud.backup.format.core.BackupFile;
 import io.cyxcloud.backup.format.core.CheckpointManifest;
 import io.cyxcloud.backup.format.core.StepManifest;
@@ -11,7 +12,6 @@ import io.cyxcloud.events.codec.Decoded;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.log.RecordCursor;
-import io.cyxcloud.events.log.StateRow;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.checkpoint.core.KeptCheckpoints;
@@ -21,6 +21,7 @@ import io.cyxcloud.placement.runtime.RecordAnchor;
 import io.cyxcloud.placement.store.StoreKeys;
 import io.cyxcloud.repair.RepairService;
 import io.cyxcloud.repair.streams.RepairTopology;
+import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,11 +32,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the data files of one checkpoint. Blocking and not thread-safe. */
 final class CheckpointFiles implements AutoCloseable {
+    private record Source(
+            StoreImage base, TopicPartition changelog, long cut, Consumer<Change> observer) {}
+
     private final CheckpointContext context;
     private final LogBackup backup;
     private final TruncatedTopics topics;
@@ -43,7 +52,7 @@ final class CheckpointFiles implements AutoCloseable {
     private final Cuts cuts;
     private final Progress progress;
     private final LogReader reader;
-    private final Map<TopicPartition, RecordAnchor> anchors = new HashMap<>();
+    private final Map<TopicPartition, RecordAnchor> anchors = new ConcurrentHashMap<>();
 
     /** Prepares a checkpoint whose step was written after the cuts were taken. */
     CheckpointFiles(
@@ -65,14 +74,18 @@ final class CheckpointFiles implements AutoCloseable {
     /**
      * Writes the files, and returns a manifest that is not yet stored.
      *
+     * @param parent the checkpoint that was the newest before the step; null if there was none
      * @param base the {@link BaseImages}
      * @param archived the offset after the last archived record of each partition
      * @throws OperatorException if the log lacks a record that the stores have applied
      */
     CheckpointManifest write(
-            Map<TopicPartition, StoreImage> base, Map<TopicPartition, Long> archived)
+            @Nullable CheckpointManifest parent,
+            ImageWriter.Mode mode,
+            Map<TopicPartition, StoreImage> base,
+            Map<TopicPartition, Long> archived)
             throws IOException, InterruptedException {
-        List<StoreImage> images = writeImages(base);
+        List<StoreImage> images = writeImages(base, mode);
         Map<TopicPartition, Long> ends = Offsets.byPartition(step.endOffsets());
         Map<TopicPartition, Long> starts = startOffsets(archived, ends);
         Map<String, Map<String, List<Long>>> groups = new HashMap<>();
@@ -81,6 +94,10 @@ final class CheckpointFiles implements AutoCloseable {
                 StepManifest.FORMAT,
                 step.number(),
                 cuts.createdMs(),
+                parent == null ? 0 : parent.number(),
+                parent == null || images.stream().allMatch(image -> image.unerased().isEmpty())
+                        ? cuts.createdMs()
+                        : parent.erasedMs(),
                 step.number(),
                 images,
                 Offsets.byTopic(starts),
@@ -94,20 +111,45 @@ final class CheckpointFiles implements AutoCloseable {
         reader.close();
     }
 
-    private List<StoreImage> writeImages(Map<TopicPartition, StoreImage> base)
+    private List<StoreImage> writeImages(
+            Map<TopicPartition, StoreImage> base, ImageWriter.Mode mode)
             throws IOException, InterruptedException {
-        ImageWriter writer =
-                new ImageWriter(backup, reader, context.tempDirectory(), step.number(), progress);
-        List<StoreImage> images = new ArrayList<>();
+        BlockingQueue<LogReader> idle = new LinkedBlockingQueue<>(List.of(reader));
+        Workers.Work<Source, StoreImage> work =
+                (source, worker) -> {
+                    try (var writer =
+                            new ImageWriter(
+                                    backup,
+                                    source.base,
+                                    context.tempDirectory(),
+                                    step.number(),
+                                    worker)) {
+                        LogReader own = idle.remove();
+                        try {
+                            writer.read(own, source.changelog, source.cut);
+                        } finally {
+                            idle.add(own);
+                        }
+                        return writer.write(source.cut, mode, source.observer);
+                    }
+                };
+        try (CloseableStack readers = new CloseableStack()) {
+            while (idle.size() < Workers.THREAD_COUNT) {
+                idle.add(readers.add(LogExport.reader(context.kafka())));
+            }
+            return Workers.map(sources(base), progress, work);
+        }
+    }
+
+    private List<Source> sources(Map<TopicPartition, StoreImage> base) throws InterruptedException {
+        List<Source> sources = new ArrayList<>();
         for (AggregateKind kind : TruncatedTopics.stores()) {
             for (TopicPartition changelog : topics.changelogOf(kind)) {
                 int partition = changelog.partition();
                 StoreImage before = Objects.requireNonNull(base.get(changelog));
                 long cut = Objects.requireNonNull(cuts.changelogs().get(changelog));
-                images.add(
-                        writer.write(
-                                before, changelog, cut, row -> addAnchor(kind, partition, row)));
-                progress.proceed();
+                sources.add(
+                        new Source(before, changelog, cut, row -> addAnchor(kind, partition, row)));
             }
         }
         // The repair changelog is compacted, so it is complete from its beginning.
@@ -120,19 +162,19 @@ final class CheckpointFiles implements AutoCloseable {
                             changelog.partition(),
                             first.getValue(),
                             List.of());
-            images.add(writer.write(empty, changelog, cut, _ -> {}));
+            sources.add(new Source(empty, changelog, cut, _ -> {}));
         }
-        return images;
+        return sources;
     }
 
-    private void addAnchor(AggregateKind kind, int partition, StateRow row) {
-        if (row.key().size() != 2) {
+    private void addAnchor(AggregateKind kind, int partition, Change row) {
+        byte[] key = row.key();
+        if (key.length != 2 || row.value() == null) {
             return;
         }
-        byte[] key = row.key().toArray();
         for (int source = 0; source < kind.inputs().size(); source++) {
             if (Arrays.equals(key, StoreKeys.position(source).get())) {
-                ByteBuffer value = ByteBuffer.wrap(row.value().toArray());
+                ByteBuffer value = ByteBuffer.wrap(row.value());
                 anchors.put(
                         new TopicPartition(kind.inputs().get(source), partition),
                         new RecordAnchor(value.getLong(), value.getInt()));

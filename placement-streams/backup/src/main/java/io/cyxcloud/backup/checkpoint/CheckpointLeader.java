@@ -83,7 +83,7 @@ public final class CheckpointLeader implements AutoCloseable {
                 status = client.status();
             }
             topics = new TruncatedTopics(kafka, admin);
-            LogBackup backup = new LogBackup(context.files(), log);
+            LogBackup backup = new LogBackup(context.files(), log, context.written());
             steps = parts.add(new StepWriter(kafka, backup, topics, status));
             truncation = new Truncation(context, topics, identity, log, status.purgedBeforeMs());
             cycle =

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes a second backup of the current log, with the layout and the retention of the cluster's
  * own. It writes its own steps, so that it is current and needs no checkpoint leader, and copies
- * the cluster's newest checkpoint.
+ * the files of the cluster's newest checkpoint that it lacks.
  *
  * <p>It reads the export back at its first run, and after each rotation of the master key. If a
  * restore would need a retired key version or a damaged file, it copies the checkpoint again. The
@@ -44,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 public final class ExportSession implements AutoCloseable {
     /** Truncation can overtake a base while it is copied. */
     private static final int BASES_MAX = 3;
+
+    private static final Duration VERIFIED_FOR = Duration.ofHours(6);
 
     private static final String NEEDS_CHECKPOINT =
             "No checkpoint can be copied now: run 'cyxcloud log checkpoint'. With checkpoints off, export to an empty location";
@@ -68,6 +70,9 @@ public final class ExportSession implements AutoCloseable {
     private boolean needsCopy;
 
     private boolean needsBase;
+
+    /** The export's checkpoints, as read through a view; at most one entry. */
+    private final Map<BackupStore, VerifiedCheckpoints> copies = new HashMap<>();
 
     /**
      * Opens the export.
@@ -139,7 +144,7 @@ public final class ExportSession implements AutoCloseable {
             Map<TopicPartition, Long> ends = Offsets.byPartition(at.endOffsets());
             List<BackupFile> later =
                     DataFiles.copy(reader, ends, backup, at.number(), _ -> {}, () -> {});
-            var _ = copy(newer.get(), at.number(), at.endOffsets(), later);
+            var _ = copy(newer.get(), at.number(), at.endOffsets(), later, shareable());
         } catch (OperatorException e) {
             throw new IOException("the newest checkpoint cannot be copied: " + e.getMessage(), e);
         }
@@ -171,14 +176,17 @@ public final class ExportSession implements AutoCloseable {
     }
 
     /** The copy takes a step number of its own, so that no earlier chain seems to lead past it. */
-    private void startAtCheckpoint() throws IOException {
+    private void startAtCheckpoint() throws IOException, InterruptedException {
+        Map<String, BackupFile> present = shareable();
         long number =
                 1
                         + backup.steps().numbers().stream()
                                 .reduce(backup.lastCheckpointNumber(), Math::max);
         Optional<CheckpointManifest> base =
                 Checkpoints.of(source)
-                        .load((_, one) -> copy(one, number, one.endOffsets(), List.of()), progress);
+                        .load(
+                                (_, one) -> copy(one, number, one.endOffsets(), List.of(), present),
+                                progress);
         if (base.isEmpty()) {
             throw new IOException("the export cannot be continued. " + NEEDS_CHECKPOINT);
         }
@@ -226,23 +234,34 @@ public final class ExportSession implements AutoCloseable {
             CheckpointManifest original,
             long number,
             Map<String, List<Long>> ends,
-            List<BackupFile> later)
+            List<BackupFile> later,
+            Map<String, BackupFile> present)
             throws IOException {
         progress.accept("copying checkpoint " + original.number());
         List<StoreImage> stores = new ArrayList<>();
         for (StoreImage image : original.stores()) {
-            List<BackupFile> rows = copy(image.files(), number);
+            List<StoreImage.Run> runs = new ArrayList<>();
+            for (StoreImage.Run run : image.runs()) {
+                runs.add(new StoreImage.Run(run.level(), copy(run.files(), number, present)));
+            }
             stores.add(
                     new StoreImage(
-                            image.store(), image.partition(), image.changelogOffset(), rows));
+                            image.store(),
+                            image.partition(),
+                            image.changelogOffset(),
+                            runs,
+                            image.unerased(),
+                            image.sample()));
         }
-        List<BackupFile> records = copy(original.records(), number);
+        List<BackupFile> records = copy(original.records(), number, present);
         records.addAll(later);
         var copy =
                 new CheckpointManifest(
                         original.format(),
                         number,
                         original.createdMs(),
+                        backup.lastCheckpointNumber(),
+                        original.erasedMs(),
                         number,
                         stores,
                         startOffsets(original),
@@ -253,12 +272,46 @@ public final class ExportSession implements AutoCloseable {
         return copy;
     }
 
-    private List<BackupFile> copy(List<BackupFile> files, long number) throws IOException {
-        List<BackupFile> copies = new ArrayList<>();
+    private List<BackupFile> copy(
+            List<BackupFile> files, long number, Map<String, BackupFile> present)
+            throws IOException {
+        List<BackupFile> copied = new ArrayList<>();
         for (BackupFile file : files) {
-            copies.add(backup.add(number, source.content(file), file.entryCount()));
+            BackupFile found = present.get(file.blake3());
+            copied.add(
+                    found != null
+                            ? found
+                            : backup.add(
+                                    number,
+                                    source.content(file),
+                                    file.entryCount(),
+                                    file.shared(),
+                                    file.keys()));
         }
-        return copies;
+        return copied;
+    }
+
+    /** Returns the files that need no new copy, by their digest. They have the current key. */
+    private Map<String, BackupFile> shareable() throws IOException, InterruptedException {
+        Map<String, BackupFile> files = new HashMap<>();
+        if (needsCopy) {
+            return files;
+        }
+        BackupStore view = target.withCurrentKeyOnly();
+        VerifiedCheckpoints verified = copies.get(view);
+        if (verified == null) {
+            verified =
+                    new VerifiedCheckpoints(backup, new LogBackup(view, backup.id()), VERIFIED_FOR);
+            verified.distrust();
+            copies.clear();
+            copies.put(view, verified);
+        }
+        verified.refresh(() -> {});
+        verified.shareable().stream()
+                .flatMap(checkpoint -> checkpoint.files().stream())
+                .filter(BackupFile::shared)
+                .forEach(file -> files.put(file.blake3(), file));
+        return files;
     }
 
     /** The archive stays among the shards, and a restored access log must continue after it. */
@@ -290,7 +343,7 @@ public final class ExportSession implements AutoCloseable {
     static void deleteObsolete(BackupStore target, LogId log, Consumer<String> progress)
             throws IOException, InterruptedException {
         LogBackup backup = new LogBackup(target, log);
-        VerifiedCheckpoints verified = new VerifiedCheckpoints(backup, backup, Duration.ZERO);
+        VerifiedCheckpoints verified = new VerifiedCheckpoints(backup, backup, VERIFIED_FOR);
         verified.refresh(() -> {});
         long newest = backup.lastCheckpointNumber();
         if (verified.newest().stream().noneMatch(one -> one.number() == newest)) {

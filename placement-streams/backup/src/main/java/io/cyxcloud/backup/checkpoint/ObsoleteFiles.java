@@ -44,6 +44,7 @@ record ObsoleteFiles(LogId log, KeptCheckpoints<?> kept) implements Predicate<St
                         : name.endsWith(".json")
                                 ? KeptCheckpoints.FileKind.STEP_MANIFEST
                                 : KeptCheckpoints.FileKind.STEP_RECORDS;
-        return kept.isObsolete(kind, Long.parseLong(match.group(3)));
+        return kept.isObsolete(
+                kind, Long.parseLong(match.group(3)), name.substring(match.start(2)));
     }
 }

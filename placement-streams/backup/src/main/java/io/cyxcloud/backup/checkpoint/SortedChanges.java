@@ -1,5 +1,8 @@
 package io.cyxcloud.backup.checkpoint;
 
+import io.cyxcloud.backup.format.RowCursor;
+import io.cyxcloud.backup.format.RowCursor.Change;
+import io.cyxcloud.backup.format.RowMerge;
 import io.cyxcloud.events.file.DurableFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -12,11 +15,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -26,18 +27,6 @@ import org.jspecify.annotations.Nullable;
  * written to files that have no name, so a crash leaves no rows behind. Not thread-safe.
  */
 final class SortedChanges implements AutoCloseable {
-    /** A change to a row. A null value deletes it. */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared, and too numerous to copy.
-    record Change(byte[] key, byte @Nullable [] value) {}
-
-    /** Yields changes in ascending unsigned key order. */
-    interface Cursor {
-        /** Returns null after the last change. */
-        @Nullable Change next() throws IOException;
-    }
-
-    private record Head(Change change, int age, Cursor cursor) {}
-
     private static final int RUNS_MAX = 64;
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -72,7 +61,7 @@ final class SortedChanges implements AutoCloseable {
     /** Moves the changes in memory to a run. */
     void spill() throws IOException {
         List<FileChannel> merged = runs.size() < RUNS_MAX ? List.of() : List.copyOf(runs);
-        Cursor changes = merge(merged);
+        RowCursor changes = merge(merged);
         DurableFiles.createDirectories(directory);
         FileChannel run =
                 FileChannel.open(
@@ -100,7 +89,7 @@ final class SortedChanges implements AutoCloseable {
     }
 
     /** Returns all changes. The cursor is valid until the next call of any method. */
-    Cursor sorted() throws IOException {
+    RowCursor sorted() throws IOException {
         return merge(runs);
     }
 
@@ -112,40 +101,17 @@ final class SortedChanges implements AutoCloseable {
     }
 
     /** Merges the changes in memory with runs, which are ordered oldest first. */
-    private Cursor merge(List<FileChannel> files) throws IOException {
-        PriorityQueue<Head> heads =
-                new PriorityQueue<>(
-                        Comparator.comparing(
-                                        (Head head) -> head.change.key, Arrays::compareUnsigned)
-                                .thenComparingInt(Head::age));
+    private RowCursor merge(List<FileChannel> files) throws IOException {
+        List<RowCursor> sources = new ArrayList<>();
+        for (FileChannel file : files) {
+            sources.add(read(file));
+        }
         Iterator<Change> memory = recent.values().iterator();
-        advance(heads, 0, () -> memory.hasNext() ? memory.next() : null);
-        for (int index = 0; index < files.size(); index++) {
-            advance(heads, files.size() - index, read(files.get(index)));
-        }
-        return () -> {
-            Head newest = heads.peek();
-            if (newest == null) {
-                return null;
-            }
-            while (!heads.isEmpty()
-                    && Arrays.equals(heads.element().change.key, newest.change.key)) {
-                Head head = heads.remove();
-                advance(heads, head.age, head.cursor);
-            }
-            return newest.change;
-        };
+        sources.add(() -> memory.hasNext() ? memory.next() : null);
+        return new RowMerge(sources);
     }
 
-    private static void advance(PriorityQueue<Head> heads, int age, Cursor cursor)
-            throws IOException {
-        Change next = cursor.next();
-        if (next != null) {
-            heads.add(new Head(next, age, cursor));
-        }
-    }
-
-    private static Cursor read(FileChannel run) throws IOException {
+    private static RowCursor read(FileChannel run) throws IOException {
         var in =
                 new DataInputStream(
                         new BufferedInputStream(
@@ -175,7 +141,6 @@ final class SortedChanges implements AutoCloseable {
     }
 
     private static long size(Change change) {
-        byte[] value = change.value();
-        return (long) ENTRY_BYTES + change.key().length + (value == null ? 0 : value.length);
+        return (long) ENTRY_BYTES + change.sizeBytes();
     }
 }

@@ -188,7 +188,7 @@ final class Truncation {
     /**
      * Advances {@link #purgedBeforeMs}. Call it after both {@link #truncate} and {@link #delete}.
      *
-     * @param olderMs when the older checkpoint began
+     * @param olderMs the time up to which the older checkpoint is erased
      */
     void onRemoved(KeptCheckpoints<TopicPartition> kept, long olderMs) {
         if (!hasOrphans && olderMs > purgedBeforeMs && pending.size() < PENDING_MAX) {

@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,19 +26,32 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the newest checkpoints that can be read from the disks without metadata, as a recovery
  * reads them. Blocking; confined to the leader's thread.
+ *
+ * <p>It reads the files that a checkpoint added. Those that it shares with earlier ones are read
+ * gradually, or all at once after any sign of damage.
  */
 final class VerifiedCheckpoints {
     private static final Logger LOG = LoggerFactory.getLogger(VerifiedCheckpoints.class);
     private static final int KEPT_COUNT = 2;
 
+    /** A shared file is read once in this many periods of {@code validFor}. */
+    private static final int SCRUB_PERIODS = 4;
+
     private final LogBackup backup;
     private final LogBackup onDisks;
     private final Duration validFor;
-    private final Map<String, CheckpointManifest> intact = new HashMap<>();
+    private final Map<String, CheckpointManifest> readable = new HashMap<>();
+
+    /** Includes the readable checkpoints that have lost one copy of a file. */
     private final Set<String> damaged = new HashSet<>();
+
     private long expiresNs = System.nanoTime();
+    private long scrubbedMs = System.currentTimeMillis();
+    private List<String> names = List.of();
     private List<CheckpointManifest> newest = List.of();
     private boolean newestDamaged;
+    private boolean isListingStable;
+    private boolean readsAll;
 
     /** Creates a view that reads a checkpoint again once {@code validFor} has passed. */
     VerifiedCheckpoints(LogBackup backup, LogBackup onDisks, Duration validFor) {
@@ -66,34 +81,50 @@ final class VerifiedCheckpoints {
         if (System.nanoTime() - expiresNs >= 0) {
             invalidate();
         }
-        List<String> names = backup.checkpoints();
+        List<String> listed = backup.checkpoints();
         List<CheckpointManifest> found = new ArrayList<>();
-        for (String name : names) {
-            if (found.size() < KEPT_COUNT && !damaged.contains(name)) {
+        for (String name : listed) {
+            if (found.size() < KEPT_COUNT) {
                 read(name, progress).ifPresent(found::add);
             }
         }
+        boolean hasDamage = listed.stream().limit(KEPT_COUNT).anyMatch(damaged::contains);
+        if (!readsAll && (hasDamage || !scrub(found, progress))) {
+            distrust();
+            refresh(progress);
+            return;
+        }
+        // A listing is not atomic: it can show a manifest and omit one that was written before.
+        isListingStable = listed.equals(names) || listed.equals(backup.checkpoints());
+        names = listed;
+        readable.keySet().retainAll(listed);
         newest = List.copyOf(found);
-        newestDamaged = names.stream().limit(KEPT_COUNT).anyMatch(damaged::contains);
+        newestDamaged = hasDamage;
+        readsAll = hasDamage;
     }
 
-    /** Makes the next {@link #refresh} read the checkpoints again. */
-    void invalidate() {
-        intact.clear();
+    /** Makes the next {@link #refresh} read every file of the checkpoints. */
+    void distrust() {
+        invalidate();
+        readsAll = true;
+    }
+
+    private void invalidate() {
+        readable.clear();
         damaged.clear();
         expiresNs = System.nanoTime() + validFor.toNanos();
     }
 
     /**
-     * Reads the data files of a new checkpoint from the disks.
+     * Reads the files that a new checkpoint added from the disks.
      *
      * @throws OperatorException if one is missing or damaged
      */
     void verifyFiles(CheckpointManifest checkpoint, Progress progress)
             throws IOException, InterruptedException {
-        for (BackupFile file : checkpoint.files()) {
-            var _ = onDisks.content(file);
-            progress.proceed();
+        List<BackupFile> failed = withDamagedCopy(LogBackup.addedBy(checkpoint), progress);
+        if (!failed.isEmpty()) {
+            throw new OperatorException(failed.getFirst().name() + " cannot be read back");
         }
     }
 
@@ -103,7 +134,7 @@ final class VerifiedCheckpoints {
      */
     void add(String name) throws IOException {
         invalidate();
-        intact.put(name, onDisks.checkpoint(name));
+        readable.put(name, onDisks.checkpoint(name));
     }
 
     /** Returns up to two verified checkpoints, newest first, as of the last {@link #refresh}. */
@@ -111,26 +142,45 @@ final class VerifiedCheckpoints {
         return newest;
     }
 
-    boolean isOneOfNewestDamaged() {
-        return newestDamaged;
+    /** Returns whether nothing can be removed until more checkpoints are written. */
+    boolean needsReplacement() {
+        return newestDamaged || (newest.size() == KEPT_COUNT && pair().isEmpty());
+    }
+
+    /**
+     * Returns the checkpoint whose files a new one may share; see {@link KeptCheckpoints}. Call it
+     * after the new one's step is written.
+     */
+    Optional<CheckpointManifest> shareable() throws IOException {
+        return backup.checkpoints().stream()
+                .findFirst()
+                .filter(name -> names.indexOf(name) == 0 && !damaged.contains(name))
+                .map(readable::get);
     }
 
     Optional<KeptCheckpoints<TopicPartition>> kept() {
+        return newestDamaged || !isListingStable ? Optional.empty() : pair();
+    }
+
+    private Optional<KeptCheckpoints<TopicPartition>> pair() {
         return KeptCheckpoints.of(newest.stream().map(VerifiedCheckpoints::coverage).toList());
     }
 
     private Optional<CheckpointManifest> read(String name, Progress progress)
             throws IOException, InterruptedException {
-        CheckpointManifest checkpoint = intact.get(name);
-        if (checkpoint != null) {
-            return Optional.of(checkpoint);
+        CheckpointManifest checkpoint = readable.get(name);
+        if (checkpoint != null || damaged.contains(name)) {
+            return Optional.ofNullable(checkpoint);
         }
         try {
             checkpoint = onDisks.checkpoint(name);
         } catch (OperatorException e) {
             return markDamaged(name, e);
         }
-        for (BackupFile file : checkpoint.files()) {
+        List<BackupFile> failed =
+                withDamagedCopy(
+                        readsAll ? checkpoint.files() : LogBackup.addedBy(checkpoint), progress);
+        for (BackupFile file : failed) {
             try {
                 var _ = onDisks.content(file);
             } catch (OperatorException e) {
@@ -138,8 +188,53 @@ final class VerifiedCheckpoints {
             }
             progress.proceed();
         }
-        intact.put(name, checkpoint);
+        if (!failed.isEmpty()) {
+            damaged.add(name);
+        }
+        readable.put(name, checkpoint);
         return Optional.of(checkpoint);
+    }
+
+    /**
+     * Reads the shared files whose turn has come, and returns whether they are intact. The digest
+     * and the clock determine the turn, so that a new leader does not start over.
+     */
+    private boolean scrub(List<CheckpointManifest> checkpoints, Progress progress)
+            throws IOException, InterruptedException {
+        long nowMs = System.currentTimeMillis();
+        long periodMs = Math.max(1, SCRUB_PERIODS * validFor.toMillis());
+        Predicate<BackupFile> isDue =
+                file ->
+                        Math.floorMod(
+                                        HexFormat.fromHexDigitsToLong(file.blake3(), 0, 15)
+                                                - scrubbedMs,
+                                        periodMs)
+                                < nowMs - scrubbedMs;
+        List<BackupFile> due =
+                checkpoints.stream()
+                        .flatMap(one -> one.files().stream())
+                        .filter(BackupFile::shared)
+                        .filter(isDue)
+                        .distinct()
+                        .toList();
+        boolean isIntact = withDamagedCopy(due, progress).isEmpty();
+        scrubbedMs = nowMs;
+        return isIntact;
+    }
+
+    private List<BackupFile> withDamagedCopy(List<BackupFile> files, Progress progress)
+            throws IOException, InterruptedException {
+        Workers.Work<BackupFile, Optional<BackupFile>> check =
+                (file, _) -> {
+                    try {
+                        onDisks.verify(file);
+                        return Optional.empty();
+                    } catch (OperatorException e) {
+                        LOG.warn("A file of a checkpoint is unreadable: {}", e.getMessage());
+                        return Optional.of(file);
+                    }
+                };
+        return Workers.map(files, progress, check).stream().flatMap(Optional::stream).toList();
     }
 
     private Optional<CheckpointManifest> markDamaged(String name, OperatorException damage) {
@@ -152,6 +247,9 @@ final class VerifiedCheckpoints {
             CheckpointManifest checkpoint) {
         Map<TopicPartition, Long> starts = Offsets.byPartition(checkpoint.startOffsets());
         starts.putAll(changelogOffsets(checkpoint));
-        return new KeptCheckpoints.Coverage<>(checkpoint.number(), starts);
+        Set<String> files = new HashSet<>();
+        checkpoint.files().forEach(file -> files.addAll(file.names()));
+        return new KeptCheckpoints.Coverage<>(
+                checkpoint.number(), checkpoint.parent(), starts, files);
     }
 }

@@ -2,6 +2,7 @@ package io.cyxcloud.backup.format;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.backup.format.RowCursor.Change;
 import io.cyxcloud.backup.format.core.BackupFile;
 import io.cyxcloud.backup.format.core.CheckpointManifest;
 import io.cyxcloud.backup.format.core.LogId;
@@ -10,22 +11,33 @@ import io.cyxcloud.backup.format.core.StoreImage;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.log.KeyRange;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.log.StateRow;
 import io.cyxcloud.runtime.error.OperatorException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The checkpoints and steps of one log. The cluster's own backup and an export have this layout:
  *
  * <pre>
- * logs/LOG/checkpoints/NUMBER-DIGEST.json   a checkpoint's manifest, written last
- * logs/LOG/data/NUMBER-DIGEST.avro          its rows and records
- * logs/LOG/steps/                           see {@link ManifestChain}
+ * logs/LOG/checkpoints/NUMBER-DIGEST.json.gz   a checkpoint's manifest, written last
+ * logs/LOG/data/NUMBER-DIGEST[-copy].avro      the rows and records that it added
+ * logs/LOG/steps/                              see {@link ManifestChain}
  * </pre>
  *
  * <p>Every file is verified when it is read. Blocking and thread-safe.
@@ -34,13 +46,21 @@ public final class LogBackup {
     public static final AvroCodec<StateRow> ROWS = AvroCodec.forEvents(StateRow.class);
     public static final AvroCodec<LoggedRecord> RECORDS = AvroCodec.forEvents(LoggedRecord.class);
 
+    private static final Logger LOG = LoggerFactory.getLogger(LogBackup.class);
     private static final String LOGS = "logs/";
     private static final String CHECKPOINTS = "checkpoints/";
 
     private final LogId id;
     private final BackupStore files;
+    private final LongConsumer written;
 
     public LogBackup(BackupStore root, LogId id) {
+        this(root, id, _ -> {});
+    }
+
+    /** Passes the size in bytes of each file of a checkpoint that it stores to {@code written}. */
+    public LogBackup(BackupStore root, LogId id, LongConsumer written) {
+        this.written = written;
         this.id = id;
         this.files = root.under(LOGS + id + "/");
     }
@@ -88,11 +108,11 @@ public final class LogBackup {
      */
     public CheckpointManifest checkpoint(String name) throws IOException {
         byte[] content = require(name);
-        if (!name.endsWith(shortDigest(content) + ".json")) {
+        if (!name.endsWith(shortDigest(content) + ".json.gz")) {
             throw damaged(name, "its digest does not match its name");
         }
-        try {
-            JsonNode json = Json.MAPPER.readTree(content);
+        try (var text = new GZIPInputStream(new ByteArrayInputStream(content))) {
+            JsonNode json = Json.MAPPER.readTree(text);
             ManifestChain.requireFormat(files, json.path("format").asInt());
             return Json.MAPPER.treeToValue(json, CheckpointManifest.class);
         } catch (JsonProcessingException e) {
@@ -105,9 +125,12 @@ public final class LogBackup {
         if (manifest.format() != StepManifest.FORMAT) {
             throw new IllegalArgumentException("format " + manifest.format());
         }
-        byte[] content = Json.MAPPER.writeValueAsBytes(manifest);
-        String name = name(CHECKPOINTS, manifest.number(), content, "json");
-        var _ = files.create(name, content); // An existing file has the same content.
+        var content = new ByteArrayOutputStream();
+        try (var text = new GZIPOutputStream(content)) {
+            Json.MAPPER.writeValue(text, manifest);
+        }
+        String name = name(CHECKPOINTS, manifest.number(), content.toByteArray(), "json.gz");
+        create(name, content.toByteArray());
         return name;
     }
 
@@ -117,14 +140,36 @@ public final class LogBackup {
      * @param content a finished {@link ContainerFile} of {@link #ROWS} or {@link #RECORDS}
      */
     public BackupFile add(long checkpoint, byte[] content, long entryCount) throws IOException {
-        String name = name("data/", checkpoint, content, "avro");
-        var _ = files.create(name, content);
-        return new BackupFile(name, ManifestChain.digest(content), content.length, entryCount);
+        return add(checkpoint, content, entryCount, false, List.of());
+    }
+
+    /** Stores each copy of a data file. {@link BackupFile} describes the parameters. */
+    public BackupFile add(
+            long checkpoint, byte[] content, long entryCount, boolean shared, List<KeyRange> keys)
+            throws IOException {
+        var file =
+                new BackupFile(
+                        name("data/", checkpoint, content, "avro"),
+                        ManifestChain.digest(content),
+                        content.length,
+                        entryCount,
+                        shared,
+                        keys);
+        for (String name : file.names()) {
+            create(name, content);
+        }
+        return file;
+    }
+
+    /** Returns the files that a checkpoint did not take over from an earlier one. */
+    public static List<BackupFile> addedBy(CheckpointManifest checkpoint) {
+        String prefix = dataPrefix(checkpoint.number());
+        return checkpoint.files().stream().filter(file -> file.name().startsWith(prefix)).toList();
     }
 
     /** Deletes the data files of a checkpoint that has no manifest. */
     public void deleteData(long checkpoint) throws IOException {
-        for (String name : files.list(String.format(Locale.ROOT, "data/%010d-", checkpoint))) {
+        for (String name : files.list(dataPrefix(checkpoint))) {
             files.delete(name);
         }
     }
@@ -146,22 +191,81 @@ public final class LogBackup {
      * @throws OperatorException if a file is missing or damaged
      */
     public void readRows(StoreImage image, BiConsumer<byte[], byte[]> sink) throws IOException {
-        for (BackupFile file : image.files()) {
-            ContainerFile.readPairs(content(file), ROWS, sink);
+        RowCursor all = new RowMerge(image.runs().stream().map(run -> rows(run.files())).toList());
+        for (var row = all.next(); row != null; row = all.next()) {
+            byte[] value = row.value();
+            if (value != null) {
+                sink.accept(row.key(), value);
+            }
         }
+    }
+
+    /** Reads files of a run, and holds one of them in memory. Throws like {@link #content}. */
+    public RowCursor rows(List<BackupFile> run) {
+        Iterator<BackupFile> rest = run.iterator();
+        return new RowCursor() {
+            private Supplier<byte @Nullable [][]> pairs = () -> null;
+
+            @Override
+            public @Nullable Change next() throws IOException {
+                byte[][] pair = pairs.get();
+                while (pair == null && rest.hasNext()) {
+                    pairs = ContainerFile.pairs(content(rest.next()), ROWS);
+                    pair = pairs.get();
+                }
+                return pair == null ? null : new Change(pair[0], pair[1]);
+            }
+        };
     }
 
     /**
      * Returns the verified content of a data file.
      *
-     * @throws OperatorException if it is missing or damaged
+     * @throws OperatorException if every copy is missing or damaged
      */
     public byte[] content(BackupFile file) throws IOException {
-        byte[] content = require(file.name());
+        try {
+            return content(file, file.name());
+        } catch (IOException | OperatorException first) {
+            if (!file.shared()) {
+                throw first;
+            }
+            LOG.warn("Reading the second copy of a file: {}", first.getMessage());
+            try {
+                return content(file, file.names().getLast());
+            } catch (OperatorException second) {
+                first.addSuppressed(second);
+                throw first; // It is not damage if the first copy is only unavailable.
+            }
+        }
+    }
+
+    /**
+     * Reads each copy of a data file.
+     *
+     * @throws OperatorException if one is missing or damaged
+     */
+    public void verify(BackupFile file) throws IOException {
+        for (String name : file.names()) {
+            var _ = content(file, name);
+        }
+    }
+
+    private byte[] content(BackupFile file, String name) throws IOException {
+        byte[] content = require(name);
         if (!ManifestChain.digest(content).equals(file.blake3())) {
-            throw damaged(file.name(), "its digest does not match the manifest");
+            throw damaged(name, "its digest does not match the manifest");
         }
         return content;
+    }
+
+    private void create(String name, byte[] content) throws IOException {
+        var _ = files.create(name, content); // An existing file has the same content.
+        written.accept(content.length);
+    }
+
+    private static String dataPrefix(long checkpoint) {
+        return String.format(Locale.ROOT, "data/%010d-", checkpoint);
     }
 
     private byte[] require(String name) throws IOException {

@@ -6,13 +6,15 @@ import io.cyxcloud.backup.archive.core.SegmentName;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.placement.checkpoint.core.KeptCheckpoints;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ObsoleteFilesTest {
     private static final KeptCheckpoints<String> KEPT =
             new KeptCheckpoints<>(
-                    new KeptCheckpoints.Coverage<>(5, Map.of()),
-                    new KeptCheckpoints.Coverage<>(9, Map.of()));
+                    new KeptCheckpoints.Coverage<>(
+                            5, 4, Map.of(), Set.of("data/0000000002-ab.avro")),
+                    new KeptCheckpoints.Coverage<>(9, 5, Map.of(), Set.of()));
 
     @Test
     void selectsOnlyWhatPrecedesTheOlderCheckpoint() {
@@ -24,6 +26,7 @@ class ObsoleteFilesTest {
                         "logs/000000-a-b/steps/0000000005-ab.avro")
                 .rejects(
                         "logs/000000-a-b/checkpoints/0000000005-ab.json",
+                        "logs/000000-a-b/data/0000000002-ab.avro",
                         "logs/000000-a-b/data/0000000005-ab.avro",
                         "logs/000000-a-b/data/0000000007-ab.avro",
                         "logs/000000-a-b/steps/0000000005.json",

@@ -2,6 +2,7 @@ package io.cyxcloud.backup.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.backup.format.RowCursor;
 import io.cyxcloud.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ class SortedChangesTest {
                 }
             }
             assertThat(directory).as("a crash leaves no rows").isEmptyDirectory();
-            SortedChanges.Cursor cursor = sorted.sorted();
+            RowCursor cursor = sorted.sorted();
             for (var change = cursor.next(); change != null; change = cursor.next()) {
                 read.add(Map.entry(HEX.formatHex(change.key()), text(change.value())));
             }

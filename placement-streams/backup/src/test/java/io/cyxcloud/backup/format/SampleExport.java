@@ -78,6 +78,8 @@ public final class SampleExport {
                         StepManifest.FORMAT,
                         step,
                         step,
+                        backup.lastCheckpointNumber(),
+                        step,
                         step,
                         List.of(new StoreImage("objects", 0, 0, List.of(rows))),
                         Offsets.byTopic(starts),

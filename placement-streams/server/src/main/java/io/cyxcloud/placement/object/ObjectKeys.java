@@ -87,6 +87,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A version is in either 'o' or 'v', never both. The newest version is in 'o' unless it is a
  * delete marker. An object listing therefore reads neither noncurrent versions nor deleted keys.
+ * {@code Erasure} lists the tables whose superseded rows a purge need not remove from the disks.
  */
 final class ObjectKeys {
     static final char LIFECYCLES = 'L';

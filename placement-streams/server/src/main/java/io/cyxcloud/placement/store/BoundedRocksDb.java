@@ -6,7 +6,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
-import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.Env;
 import org.rocksdb.InfoLogLevel;
@@ -51,6 +50,12 @@ public final class BoundedRocksDb {
      */
     private static final int CACHE_SHARD_BITS = 2;
 
+    /** The compaction of any key range may rewrite this level as a whole. */
+    private static final long BASE_LEVEL_BYTES = 64L << 20;
+
+    /** Files double with each further level, so that a snapshot of a large store links few. */
+    private static final long FILE_BYTES_MIN = 8L << 20;
+
     /** Each snapshot copies the manifest, which otherwise grows with every flush. */
     private static final long MANIFEST_BYTES_MAX = 256L << 10;
 
@@ -89,9 +94,11 @@ public final class BoundedRocksDb {
     static Options options(long budgetBytes) {
         Budget budget = BUDGETS.computeIfAbsent(budgetBytes, Budget::of);
         Options options = new Options();
-        // Universal compaction without compression costs the least CPU time per write. The oldest
-        // run holds most rows and is rarely rewritten, so compressing it is cheap.
-        options.setCompactionStyle(CompactionStyle.UNIVERSAL);
+        // Only leveled compaction can rewrite a key range alone, which a purge needs. The last
+        // level holds most rows, so only that is worth the CPU time of compression.
+        options.setMaxBytesForLevelBase(BASE_LEVEL_BYTES);
+        options.setTargetFileSizeBase(FILE_BYTES_MIN);
+        options.setTargetFileSizeMultiplier(2);
         options.setCompressionType(CompressionType.NO_COMPRESSION);
         options.setBottommostCompressionType(CompressionType.LZ4_COMPRESSION);
         options.setIncreaseParallelism(Math.max(2, Runtime.getRuntime().availableProcessors()));

@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.store;
 
+import io.cyxcloud.events.log.KeyRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -217,17 +219,38 @@ public final class RocksStore implements AutoCloseable {
     }
 
     /**
-     * Rewrites all table files without the rows that were deleted or overwritten before the call.
-     * The old files are deleted once no iterator reads them.
+     * Removes the rows in ascending ranges that were deleted or overwritten before the call. It
+     * rewrites only the table files around them. The old files are deleted once no iterator reads
+     * them.
      */
-    public void compact() {
+    public void compact(List<KeyRange> ranges) {
         flush();
-        run(() -> {
-            try (CompactRangeOptions all = new CompactRangeOptions()) {
-                all.setBottommostLevelCompaction(BottommostLevelCompaction.kForce);
-                db.compactRange(db.getDefaultColumnFamily(), null, null, all);
+        List<LiveFileMetaData> files = call(db::getLiveFilesMetaData);
+        int first = 0;
+        for (int index = 0; index < ranges.size(); index++) {
+            byte[] from = ranges.get(first).floor();
+            byte[] to = ranges.get(index).ceiling();
+            // Ranges without a file between them would rewrite the same files one after another.
+            if (index + 1 == ranges.size()
+                    || hasFileBetween(files, to, ranges.get(index + 1).floor())) {
+                run(() -> {
+                    try (CompactRangeOptions down = new CompactRangeOptions()) {
+                        down.setExclusiveManualCompaction(false);
+                        down.setBottommostLevelCompaction(
+                                BottommostLevelCompaction.kForceOptimized);
+                        db.compactRange(db.getDefaultColumnFamily(), from, to, down);
+                    }
+                });
+                first = index + 1;
             }
-        });
+        }
+    }
+
+    private static boolean hasFileBetween(List<LiveFileMetaData> files, byte[] from, byte[] to) {
+        return files.stream()
+                .anyMatch(file ->
+                        Arrays.compareUnsigned(file.smallestKey(), from) > 0
+                                && Arrays.compareUnsigned(file.largestKey(), to) < 0);
     }
 
     /** Returns the table files that hold the current rows. */

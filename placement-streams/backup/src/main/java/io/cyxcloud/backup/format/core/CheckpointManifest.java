@@ -15,6 +15,8 @@ import java.util.stream.Stream;
  * @param number increases within a log; the leader uses the number of the step, which no other
  *     leader can write
  * @param createdMs a time before the first offset was taken, Unix ms
+ * @param parent the newest checkpoint that existed before this one's step; 0 if there was none
+ * @param erasedMs the images hold no object data whose removal was committed before this time
  * @param step the consistent step whose end offsets these are
  * @param stores the state, which has folded each input up to some offset in the range
  * @param startOffsets the first offset in {@code records}; earlier records are no longer needed for
@@ -28,6 +30,8 @@ public record CheckpointManifest(
         int format,
         long number,
         long createdMs,
+        long parent,
+        long erasedMs,
         long step,
         List<StoreImage> stores,
         Map<String, List<Long>> startOffsets,

@@ -34,7 +34,7 @@ public record CheckpointSchedule(long intervalMs, long logBytesMax) {
      *
      * @param changedMs the last change that the leader did not cause; 0 if there was none
      * @param newestMs the newest verified checkpoint, or else the first step
-     * @param olderMs the verified checkpoint before that; 0 if there is none
+     * @param olderMs the last erasure in the checkpoint before that; 0 if there is none
      */
     public record Times(long nowMs, long changedMs, long newestMs, long olderMs) {}
 

@@ -1,18 +1,21 @@
 package io.cyxcloud.placement.checkpoint.core;
 
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The two newest verified checkpoints, and what they make obsolete.
  *
  * <p>Every decision has the form "all that precedes the older checkpoint". A leader that was paused
  * has an older pair than its successor, so it can only remove what the successor may remove too.
- * This is why damaged and half-written checkpoints between the two stay until they precede a pair.
+ *
+ * <p>Files that the pair uses stay. No later checkpoint needs any other earlier file. It shares
+ * only those of the newest manifest after its own step, and that is one of the pair or a
+ * descendant: the older manifest existed before the newer one's step, and none lies between them.
  *
  * @param <P> a partition of a topic or a changelog
  */
@@ -21,11 +24,14 @@ public record KeptCheckpoints<P>(Coverage<P> older, Coverage<P> newer) {
      * The part of the log that a checkpoint replaces.
      *
      * @param number the number of the checkpoint and of its step
+     * @param parent the newest checkpoint that existed before that step
      * @param startOffsets the first offset of each partition that is needed after the checkpoint
      */
-    public record Coverage<P>(long number, Map<P, Long> startOffsets) {
+    public record Coverage<P>(
+            long number, long parent, Map<P, Long> startOffsets, Set<String> files) {
         public Coverage {
             startOffsets = Map.copyOf(startOffsets);
+            files = Set.copyOf(files);
         }
     }
 
@@ -42,14 +48,15 @@ public record KeptCheckpoints<P>(Coverage<P> older, Coverage<P> newer) {
         }
     }
 
-    /** Selects the two newest of the verified checkpoints; empty if there are fewer. */
-    public static <P> Optional<KeptCheckpoints<P>> of(Collection<Coverage<P>> verified) {
-        List<Coverage<P>> sorted =
-                verified.stream().sorted(Comparator.comparingLong(Coverage::number)).toList();
-        return sorted.size() < 2
-                ? Optional.empty()
-                : Optional.of(
-                        new KeptCheckpoints<>(sorted.get(sorted.size() - 2), sorted.getLast()));
+    /**
+     * Returns the pair; empty unless there are two, and one is the parent of the other.
+     *
+     * @param newest those of the two newest manifests that are intact, newest first
+     */
+    public static <P> Optional<KeptCheckpoints<P>> of(List<Coverage<P>> newest) {
+        return newest.size() == 2 && newest.getFirst().parent == newest.getLast().number
+                ? Optional.of(new KeptCheckpoints<>(newest.getLast(), newest.getFirst()))
+                : Optional.empty();
     }
 
     /**
@@ -82,7 +89,10 @@ public record KeptCheckpoints<P>(Coverage<P> older, Coverage<P> newer) {
      * Returns whether a file may be deleted. The manifest of the older checkpoint's step stays,
      * because the next step names its digest.
      */
-    public boolean isObsolete(FileKind kind, long number) {
+    public boolean isObsolete(FileKind kind, long number, String name) {
+        if (older.files.contains(name) || newer.files.contains(name)) {
+            return false;
+        }
         return switch (kind) {
             case CHECKPOINT, STEP_MANIFEST -> number < older.number;
             case STEP_RECORDS -> number <= older.number;

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.store.live;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.log.KeyRange;
 import io.cyxcloud.placement.store.RocksStore;
 import io.cyxcloud.placement.store.live.Snapshot.Compaction;
 import io.cyxcloud.placement.store.live.StorePreparation.Start;
@@ -10,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,11 @@ final class DurableStore {
     /** Covers the flush of the write buffers. */
     private static final long FREE_BYTES_MIN = 8L << 20;
 
+    /** A smaller store never fills a level, so RocksDB would keep its dead rows. */
+    private static final long SMALL_BYTES = 4L << 20;
+
+    private static final List<KeyRange> EVERYTHING = List.of(new KeyRange("00", "ff"));
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration READERS_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Logger LOG = LoggerFactory.getLogger(DurableStore.class);
@@ -37,6 +44,7 @@ final class DurableStore {
     private final String task;
     private final String topicId;
     private final OpenStore store;
+    private final UnerasedKeys unerased;
     private volatile @Nullable Thread opener;
     private volatile Compaction compaction;
 
@@ -52,7 +60,10 @@ final class DurableStore {
         this.topicId = start.topicId();
         ChangelogPosition position =
                 start.snapshot().map(Snapshot::position).orElse(ChangelogPosition.START);
-        this.store = new OpenStore(rows, position);
+        this.unerased =
+                new UnerasedKeys(
+                        start.store(), start.snapshot().map(Snapshot::unerased).orElse(List.of()));
+        this.store = new OpenStore(rows, position, unerased);
         this.publishedOffset = position.next();
         this.compaction =
                 start.snapshot()
@@ -130,6 +141,7 @@ final class DurableStore {
         long number = beginSnapshot();
         Compaction compacted = compaction;
         ChangelogPosition before = store.position();
+        List<KeyRange> ranges = unerased.all();
         Path target = directory.newSnapshot();
         String name = String.valueOf(target.getFileName());
         try {
@@ -141,7 +153,8 @@ final class DurableStore {
             }
             ChangelogPosition position = before.withAnchorOf(after.get());
             return publish(
-                    number, new Snapshot(name, topicId, task, position, rowCount, compacted));
+                    number,
+                    new Snapshot(name, topicId, task, position, rowCount, compacted, ranges));
         } finally {
             if (directory.snapshot().filter(kept -> kept.directory().equals(name)).isEmpty()) {
                 StoreDirectory.delete(target);
@@ -150,17 +163,22 @@ final class DurableStore {
     }
 
     /**
-     * Removes the rows that were deleted or overwritten before the call from all files.
+     * Removes the rows that were due for erasure before the call from all files.
      *
      * @return false if the store closed first, or its transaction did not commit
      */
-    boolean compact() throws IOException, InterruptedException {
+    boolean compact(Changelogs changelogs) throws IOException, InterruptedException {
         requireSpace(store.rows().sizeBytes());
         Compaction started = new Compaction(store.position().next(), System.currentTimeMillis());
         Compaction previous = compaction;
         boolean isDone = false;
         try {
-            store.rows().compact();
+            List<KeyRange> ranges = unerased.take();
+            boolean isFinal = ranges.isEmpty() || awaitTransactionEnd(changelogs);
+            store.rows().compact(store.rows().sizeBytes() < SMALL_BYTES ? EVERYTHING : ranges);
+            if (isFinal) {
+                unerased.onErased();
+            }
             compaction = started;
             isDone = snapshot() && awaitObsoleteFilesDeleted();
             return isDone;
@@ -197,6 +215,23 @@ final class DurableStore {
         } catch (IOException e) {
             LOG.warn("Cannot clean up {}: {}", directory.root(), e.toString());
         }
+    }
+
+    /**
+     * A write can make a row due that its transaction replaces only later, and a standby applies a
+     * transaction in several batches. Returns whether the store has all of those that have begun.
+     */
+    private boolean awaitTransactionEnd(Changelogs changelogs)
+            throws IOException, InterruptedException {
+        if (store.awaitCommitted(CATCH_UP_TIMEOUT).isEmpty()) {
+            return false;
+        }
+        long end = changelogs.extent(directory.changelog()).end();
+        long deadlineNs = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
+        while (store.position().firstNeeded() < end && System.nanoTime() - deadlineNs < 0) {
+            Thread.sleep(POLL_INTERVAL);
+        }
+        return store.position().firstNeeded() >= end;
     }
 
     /** RocksDB rejects all writes after a flush has run out of space. */

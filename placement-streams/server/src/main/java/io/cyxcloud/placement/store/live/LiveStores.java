@@ -156,8 +156,8 @@ public final class LiveStores implements AutoCloseable {
     }
 
     /**
-     * Returns when no file holds a row whose deletion or replacement was committed to a changelog
-     * before the call. Open stores catch up and are compacted; the others are deleted.
+     * Returns when no file holds a row that a record of a changelog made due for erasure before the
+     * call. Open stores catch up and are compacted; the others are deleted.
      *
      * @throws IOException if a store fails, or makes no progress for a minute
      */

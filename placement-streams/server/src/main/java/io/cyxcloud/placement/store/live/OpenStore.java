@@ -32,6 +32,7 @@ final class OpenStore {
     static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(15);
 
     private final RocksStore rows;
+    private final UnerasedKeys unerased;
 
     /** Incremented before the write, so a thread that has seen the row also sees the count. */
     private volatile long writeCount;
@@ -47,7 +48,8 @@ final class OpenStore {
     private long fetchedEnd;
     private boolean closed;
 
-    OpenStore(RocksStore rows, ChangelogPosition position) {
+    OpenStore(RocksStore rows, ChangelogPosition position, UnerasedKeys unerased) {
+        this.unerased = unerased;
         this.rows = rows;
         this.position = position;
     }
@@ -75,6 +77,7 @@ final class OpenStore {
     void put(byte[] key, byte @Nullable [] value) {
         beginWrite(costBytes(key, value));
         rows.put(key, value);
+        unerased.onWrite(key, value);
     }
 
     /**
@@ -158,6 +161,7 @@ final class OpenStore {
         if (!batch.isEmpty()) {
             beginWrite(bytes);
             rows.putAll(batch);
+            batch.forEach(row -> unerased.onWrite(row.key, row.value));
             KeyValue<byte[], byte[]> last = batch.getLast();
             onRestored(next - 1, ChangelogPosition.checksum(last.key, last.value));
         }

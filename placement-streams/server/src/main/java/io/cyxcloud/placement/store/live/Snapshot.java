@@ -1,6 +1,9 @@
 package io.cyxcloud.placement.store.live;
 
+import io.cyxcloud.events.log.KeyRange;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -13,6 +16,7 @@ import java.util.stream.Stream;
  * @param topicId the Kafka id of the changelog, which changes if the topic is created again
  * @param task the id of the Kafka Streams task that uses the store
  * @param rowCount an estimate
+ * @param unerased the {@link UnerasedKeys} of the writes before the position
  */
 record Snapshot(
         String directory,
@@ -20,10 +24,11 @@ record Snapshot(
         String task,
         ChangelogPosition position,
         long rowCount,
-        Compaction compaction) {
+        Compaction compaction,
+        List<KeyRange> unerased) {
 
     /**
-     * The last time that the store had no obsolete rows.
+     * The last time that the store had no rows that were due for erasure.
      *
      * @param offset the changelog position then
      * @param timeMs Unix ms
@@ -45,7 +50,11 @@ record Snapshot(
                                 compaction.timeMs())
                         .map(String::valueOf)
                         .collect(Collectors.joining(" "));
-        return withChecksum(fields);
+        return withChecksum(
+                fields
+                        + unerased.stream()
+                                .map(range -> " " + range.first() + " " + range.last())
+                                .collect(Collectors.joining()));
     }
 
     /** Parses the result of {@link #encode}; empty if it is damaged. */
@@ -55,6 +64,10 @@ record Snapshot(
             return Optional.empty();
         }
         String[] fields = text.split(" ", -1);
+        List<KeyRange> unerased = new ArrayList<>();
+        for (int index = 10; index + 2 < fields.length; index += 2) {
+            unerased.add(new KeyRange(fields[index], fields[index + 1]));
+        }
         return Optional.of(
                 new Snapshot(
                         fields[0],
@@ -66,7 +79,8 @@ record Snapshot(
                                 Long.parseLong(fields[5]),
                                 Integer.parseInt(fields[6])),
                         Long.parseLong(fields[7]),
-                        new Compaction(Long.parseLong(fields[8]), Long.parseLong(fields[9]))));
+                        new Compaction(Long.parseLong(fields[8]), Long.parseLong(fields[9])),
+                        unerased));
     }
 
     private static String withChecksum(String fields) {

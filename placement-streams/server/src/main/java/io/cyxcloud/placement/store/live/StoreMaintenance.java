@@ -100,13 +100,14 @@ final class StoreMaintenance {
                         nowMs, growthBytes, store.rows().sizeBytes(), last.timeMs())) {
             boolean isDone = false;
             try {
-                isDone = durable.compact();
+                isDone = durable.compact(context.changelogs());
                 return isDone;
             } finally {
                 schedule.onCompaction(nowMs, System.currentTimeMillis(), growthBytes, isDone);
             }
         }
-        if (durable.isAheadOfSnapshot() && schedule.isSnapshotDue(nowMs, growthBytes)) {
+        if (durable.isAheadOfSnapshot()
+                && schedule.isSnapshotDue(nowMs, growthBytes, store.rows().sizeBytes())) {
             schedule.onSnapshot(nowMs, growthBytes);
             return durable.snapshot();
         }
@@ -154,7 +155,7 @@ final class StoreMaintenance {
     private boolean compact(DurableStore store) throws IOException, InterruptedException {
         turn.lockInterruptibly();
         try {
-            return store.compact();
+            return store.compact(context.changelogs());
         } catch (IOException | RuntimeException e) {
             if (store.isClosed()) {
                 return false;

@@ -5,6 +5,7 @@ import io.cyxcloud.placement.store.RocksStore;
 import io.cyxcloud.placement.store.live.Changelogs.Extent;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -41,7 +42,7 @@ record StorePreparation(
      *
      * @param snapshot empty if the store starts without rows, at offset 0
      */
-    record Start(String topicId, Optional<Snapshot> snapshot) {}
+    record Start(String store, String topicId, Optional<Snapshot> snapshot) {}
 
     /**
      * Makes one attempt.
@@ -67,7 +68,7 @@ record StorePreparation(
                         : from + Math.max(SKIPPED_RECORDS_MIN, rowCount / ROWS_PER_RECORD);
         if (isRequired || (offsetMin <= extent.end() && !isCompacted())) {
             try {
-                return new Start(topicId, Optional.of(loadNewest(topicId, offsetMin)));
+                return new Start(store, topicId, Optional.of(loadNewest(topicId, offsetMin)));
             } catch (IOException e) {
                 if (isRequired) {
                     throw new IOException(
@@ -80,7 +81,7 @@ record StorePreparation(
                 local = directory.snapshot();
             }
         }
-        return new Start(topicId, local);
+        return new Start(store, topicId, local);
     }
 
     private boolean isUsable(Snapshot snapshot, String topicId, Extent extent) throws IOException {
@@ -165,7 +166,8 @@ record StorePreparation(
                             task,
                             ChangelogPosition.at(offset),
                             rows.rowCount(),
-                            new Snapshot.Compaction(offset, System.currentTimeMillis()));
+                            new Snapshot.Compaction(offset, System.currentTimeMillis()),
+                            List.of());
             directory.publish(snapshot);
             LOG.info("Loaded {} rows of {} from a checkpoint", snapshot.rowCount(), changelog());
             return snapshot;

@@ -13,6 +13,11 @@ final class StoreSchedule {
      */
     static final long SNAPSHOT_GROWTH_BYTES = 4L << 20;
 
+    /** A snapshot links every file, so a store of over 4 GiB takes fewer. */
+    private static final long SIZE_PER_GROWTH = 1_024;
+
+    private static final long TAIL_BYTES_MAX = 64L << 20;
+
     /** Limits the rate of snapshots while a long changelog is restored. */
     private static final long SNAPSHOT_INTERVAL_MS_MIN = 2_000;
 
@@ -60,11 +65,13 @@ final class StoreSchedule {
     }
 
     /** Decides for a store that has changed since its snapshot. */
-    boolean isSnapshotDue(long nowMs, long growthBytes) {
+    boolean isSnapshotDue(long nowMs, long growthBytes, long sizeBytes) {
+        long growthMax =
+                Math.clamp(sizeBytes / SIZE_PER_GROWTH, SNAPSHOT_GROWTH_BYTES, TAIL_BYTES_MAX);
         long ageMs = snapshot.ageMs(nowMs);
         // A snapshot that is older than the retention may be behind the start of the changelog.
         return ageMs >= SNAPSHOT_INTERVAL_MS_MIN
-                && (growthBytes - snapshot.growthBytes >= SNAPSHOT_GROWTH_BYTES
+                && (growthBytes - snapshot.growthBytes >= growthMax
                         || ageMs >= Math.min(SNAPSHOT_AGE_MS_MAX, retentionMs / 4));
     }
 

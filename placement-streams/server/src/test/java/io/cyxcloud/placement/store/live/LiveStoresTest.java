@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.cyxcloud.events.log.KeyRange;
 import io.cyxcloud.placement.store.BoundedRocksDb;
 import io.cyxcloud.placement.store.LiveRows;
 import io.cyxcloud.placement.store.RocksStore;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -530,4 +532,34 @@ class LiveStoresTest {
     }
 
     private record Write(String key, @Nullable String value) {}
+
+    @Test
+    void aPurgeAfterACrashRewritesOnlyTheFilesAroundTheDeletedRow() throws Exception {
+        Random random = new Random(Seeds.next());
+        for (int index = 0; index < 4_000; index++) {
+            byte[] value = new byte[10_000];
+            random.nextBytes(value);
+            store.rows().put(("k" + index).getBytes(UTF_8), value);
+        }
+        byte[] secret = new byte[24];
+        random.nextBytes(secret);
+        String text = Base64.getEncoder().encodeToString(secret);
+        write("k2-purged", text);
+        store.rows().compact(List.of(new KeyRange("00", "ff")));
+        write("k2-purged", null);
+        assertThat(durable().snapshot()).isTrue();
+        assertThat(crash()).isZero();
+        String needle = text.substring(8, 24);
+        assertThat(filesContaining(needle)).isNotEmpty();
+        Set<Path> before = store.rows().tableFiles();
+
+        assertThat(durable().compact(changelog)).isTrue();
+
+        assertThat(filesContaining(needle)).isEmpty();
+        assertThat(before)
+                .hasSizeGreaterThan(4)
+                .filteredOn(Files::notExists)
+                .hasSizeLessThanOrEqualTo(2);
+        assertThat(slot.directory().snapshot().orElseThrow().unerased()).isEmpty();
+    }
 }

@@ -13,13 +13,13 @@ class StoreScheduleTest {
     @Test
     void aSnapshotIsDueAfterEnoughWritesOrEnoughTime() {
         long growth = StoreSchedule.SNAPSHOT_GROWTH_BYTES;
-        assertThat(schedule.isSnapshotDue(1_000, growth)).isFalse();
-        assertThat(schedule.isSnapshotDue(10_000, growth - 1)).isFalse();
-        assertThat(schedule.isSnapshotDue(10_000, growth)).isTrue();
+        assertThat(schedule.isSnapshotDue(1_000, growth, 0)).isFalse();
+        assertThat(schedule.isSnapshotDue(10_000, growth - 1, 0)).isFalse();
+        assertThat(schedule.isSnapshotDue(10_000, growth, 0)).isTrue();
         schedule.onSnapshot(10_000, growth);
-        assertThat(schedule.isSnapshotDue(20_000, growth + 1)).isFalse();
-        assertThat(schedule.isSnapshotDue(310_000, growth + 1)).isTrue();
-        assertThat(schedule.isSnapshotDue(-HOUR_MS, growth + 1)).as("clock set back").isTrue();
+        assertThat(schedule.isSnapshotDue(20_000, growth + 1, 0)).isFalse();
+        assertThat(schedule.isSnapshotDue(310_000, growth + 1, 0)).isTrue();
+        assertThat(schedule.isSnapshotDue(-HOUR_MS, growth + 1, 0)).as("clock set back").isTrue();
     }
 
     @Test
@@ -42,9 +42,9 @@ class StoreScheduleTest {
     @Test
     void onlyASuccessfulCompactionPostponesTheSnapshot() {
         schedule.onCompaction(HOUR_MS, HOUR_MS, 1, false);
-        assertThat(schedule.isSnapshotDue(HOUR_MS + 1_000, 1)).isTrue();
+        assertThat(schedule.isSnapshotDue(HOUR_MS + 1_000, 1, 0)).isTrue();
         schedule.onCompaction(HOUR_MS + 5_000, HOUR_MS + 5_000, 1, true);
-        assertThat(schedule.isSnapshotDue(HOUR_MS + 10_000, 2)).isFalse();
+        assertThat(schedule.isSnapshotDue(HOUR_MS + 10_000, 2, 0)).isFalse();
     }
 
     @Test
@@ -53,5 +53,11 @@ class StoreScheduleTest {
         brief.onCompaction(0, 6_000, 0, true);
         assertThat(brief.isCompactionDue(59_000, 1, 1, 0)).isFalse();
         assertThat(brief.isCompactionDue(60_000, 1, 1, 0)).isTrue();
+    }
+
+    @Test
+    void aLargeStoreTakesFewerSnapshotsButItsTailIsBounded() {
+        assertThat(schedule.isSnapshotDue(10_000, 15L << 20, 16L << 30)).isFalse();
+        assertThat(schedule.isSnapshotDue(10_000, 64L << 20, 1L << 40)).isTrue();
     }
 }

@@ -3,6 +3,7 @@ package io.cyxcloud.placement.store.live;
 import io.cyxcloud.placement.store.BoundedRocksDb;
 import io.cyxcloud.placement.store.RocksStore;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
 
 /** Stores for a topology without brokers. They keep nothing when they close. */
@@ -16,7 +17,11 @@ public final class TemporaryStores {
                     Path directory = context.stateDir().toPath().resolve(name);
                     RocksStore rows = RocksStore.open(directory, BoundedRocksDb.BUDGET_BYTES_MIN);
                     return new TaskStore.Lease(
-                            new OpenStore(rows, ChangelogPosition.START), OpenStore::close);
+                            new OpenStore(
+                                    rows,
+                                    ChangelogPosition.START,
+                                    new UnerasedKeys(name, List.of())),
+                            OpenStore::close);
                 });
     }
 }

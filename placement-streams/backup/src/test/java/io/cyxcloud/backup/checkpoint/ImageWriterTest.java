@@ -1,0 +1,262 @@
+package io.cyxcloud.backup.checkpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.backup.checkpoint.ImageWriter.Mode;
+import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.format.LogExport;
+import io.cyxcloud.backup.format.RowCursor.Change;
+import io.cyxcloud.backup.format.core.BackupFile;
+import io.cyxcloud.backup.format.core.CheckpointManifest;
+import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.backup.format.core.StepManifest;
+import io.cyxcloud.backup.format.core.StoreImage;
+import io.cyxcloud.events.codec.ContainerFile;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.testkit.Seeds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.LongAdder;
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Writes, verifies and deletes checkpoints as the leader does, with files in memory. */
+class ImageWriterTest {
+    private static final HexFormat HEX = HexFormat.of();
+
+    private final Random random = new Random(Seeds.next());
+    private final MemoryFiles files = new MemoryFiles();
+    private final LogBackup backup = new LogBackup(files, new LogId(0, "a"));
+    private final VerifiedCheckpoints verified =
+            new VerifiedCheckpoints(backup, backup, Duration.ofDays(36_500));
+    private final Map<String, Bytes> model = new TreeMap<>();
+    private final List<Change> changes = new ArrayList<>();
+    private StoreImage image = new StoreImage("objects", 0, 0, List.of());
+    private long number;
+    @TempDir private Path directory;
+
+    @Test
+    void bytesFollowTheChangeWhileTheStoreGrowsFiftyfold() throws Exception {
+        insert(1_000);
+        checkpoint(Mode.SHARE);
+        long firstBytes = files.written.sum();
+        for (int count = 1; count < 50; count++) {
+            insert(1_000);
+            checkpoint(Mode.SHARE);
+            assertThat(image.runs()).hasSizeLessThanOrEqualTo(ImageWriter.RUNS_PER_LEVEL_MAX);
+        }
+        long imageBytes = verified.newest().getFirst().sizeBytes();
+        assertThat(files.written.sum() / 50).isLessThan(2 * firstBytes).isLessThan(imageBytes / 10);
+        assertThat(files.read.sum() / 50).isLessThan(imageBytes / 5);
+        assertMatchesModel();
+
+        put(HEX.parseHex(List.copyOf(model.keySet()).get(random.nextInt(model.size()))), null);
+        List<BackupFile> before = image.files();
+        checkpoint(Mode.ERASE);
+        assertThat(before).filteredOn(file -> !image.files().contains(file)).hasSize(1);
+        assertMatchesModel();
+    }
+
+    @Test
+    void equalsAModelAndKeepsNoErasedRow() throws Exception {
+        for (int round = 0; round < 80; round++) {
+            insert(random.nextBoolean() ? 700 : 3);
+            for (int count = random.nextInt(400); count > 0; count--) {
+                byte[] key = {
+                    (byte) "aipx".charAt(random.nextInt(4)),
+                    (byte) random.nextInt(4),
+                    (byte) random.nextInt(100)
+                };
+                boolean isInline = key[0] == 'i' && model.containsKey(HEX.formatHex(key));
+                put(key, isInline || random.nextInt(3) == 0 ? null : bytes(random.nextInt(3) * 50));
+            }
+            boolean erases = random.nextInt(8) == 0;
+            checkpoint(erases ? Mode.ERASE : Mode.SHARE);
+            if (round % 10 == 9) {
+                assertMatchesModel();
+            }
+            if (erases) {
+                checkpoint(Mode.SHARE);
+                for (String name : backup.files().list("data/")) {
+                    ContainerFile.read(
+                            backup.files().find(name).orElseThrow(),
+                            LogBackup.ROWS,
+                            row -> {
+                                if (row.key().toArray()[0] != 'x' && row.key().size() == 3) {
+                                    assertThat(row.value())
+                                            .isNotNull()
+                                            .isEqualTo(model.get(row.key().toHex()));
+                                }
+                            });
+                }
+            }
+        }
+    }
+
+    @Test
+    void overwrittenRowsDoNotAccumulate() throws Exception {
+        insert(1_000);
+        for (int round = 0; round < 12; round++) {
+            List.copyOf(model.keySet()).forEach(key -> put(HEX.parseHex(key), bytes(200)));
+            checkpoint(Mode.SHARE);
+            assertThat(image.runs()).hasSizeLessThanOrEqualTo(6);
+        }
+    }
+
+    @Test
+    void everyNewRunHasThePositions() throws Exception {
+        put(new byte[] {0, 1}, bytes(12));
+        for (int round = 0; round < 3; round++) {
+            insert(1_000);
+            checkpoint(Mode.ERASE);
+        }
+        assertThat(backup.rows(image.runs().getLast().files()).next().key()).containsExactly(0, 1);
+    }
+
+    @Test
+    void aDamagedSharedFileTakesNoCheckpointAndIsReplaced() throws Exception {
+        for (int copy = 0; copy < 2; copy++) {
+            for (int round = 0; round < 3; round++) {
+                insert(1_000);
+                checkpoint(Mode.SHARE);
+            }
+            BackupFile shared = image.files().getFirst();
+            backup.files().delete(shared.names().get(copy));
+            assertMatchesModel();
+
+            var scrubbing = new VerifiedCheckpoints(backup, backup, Duration.ZERO);
+            Awaitility.await()
+                    .pollInSameThread()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> {
+                        scrubbing.refresh(() -> {});
+                        return scrubbing.needsReplacement();
+                    });
+            assertThat(scrubbing.newest()).hasSize(2);
+            assertThat(scrubbing.kept()).isEmpty();
+
+            verified.distrust();
+            checkpoint(Mode.SHARE);
+            checkpoint(Mode.SHARE);
+            assertThat(verified.needsReplacement()).isFalse();
+            assertThat(backup.files().list("")).doesNotContainAnyElementsOf(shared.names());
+            assertMatchesModel();
+        }
+    }
+
+    @Test
+    void theLateManifestOfAPausedLeaderStopsSharingAndDeletion() throws Exception {
+        insert(1_000);
+        checkpoint(Mode.SHARE);
+        var _ = backup.add(manifest(3, 1));
+        assertThat(verified.shareable()).isEmpty();
+        var _ = backup.add(manifest(2, 1));
+        verified.refresh(() -> {});
+        assertThat(verified.kept()).isEmpty();
+        assertThat(verified.needsReplacement()).isTrue();
+    }
+
+    private void checkpoint(Mode mode) throws Exception {
+        verified.refresh(() -> {});
+        try (var writer = new ImageWriter(backup, image, directory, ++number, () -> {})) {
+            changes.forEach(change -> writer.put(change.key(), change.value()));
+            changes.clear();
+            image =
+                    writer.write(
+                            number,
+                            verified.shareable().isPresent() ? mode : Mode.REWRITE,
+                            _ -> {});
+        }
+        CheckpointManifest manifest = manifest(number, number - 1);
+        verified.verifyFiles(manifest, () -> {});
+        verified.add(backup.add(manifest));
+        verified.refresh(() -> {});
+        assertThat(verified.newest().getFirst()).isEqualTo(manifest);
+        verified.kept()
+                .ifPresent(kept ->
+                        files.contents.keySet().removeIf(new ObsoleteFiles(backup.id(), kept)));
+    }
+
+    private CheckpointManifest manifest(long step, long parent) {
+        return new CheckpointManifest(
+                StepManifest.FORMAT,
+                step,
+                step,
+                parent,
+                step,
+                step,
+                List.of(image),
+                Map.of(),
+                Map.of(),
+                List.of(),
+                Map.of());
+    }
+
+    private void assertMatchesModel() throws IOException {
+        List<Map.Entry<String, Bytes>> rows = new ArrayList<>();
+        backup.readRows(
+                image,
+                (key, value) -> rows.add(Map.entry(HEX.formatHex(key), Bytes.copyOf(value))));
+        assertThat(rows).isEqualTo(List.copyOf(model.entrySet()));
+    }
+
+    private void insert(int count) {
+        for (int index = 0; index < count; index++) {
+            byte[] key = bytes(24);
+            key[0] = 'o';
+            put(key, bytes(200));
+        }
+    }
+
+    private void put(byte[] key, byte @Nullable [] value) {
+        changes.add(new Change(key, value));
+        model.compute(HEX.formatHex(key), (_, _) -> LogExport.bytes(value));
+    }
+
+    private byte[] bytes(int length) {
+        byte[] bytes = new byte[length];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+
+    private static final class MemoryFiles implements BackupStore {
+        final Map<String, byte[]> contents = new ConcurrentSkipListMap<>();
+        final LongAdder written = new LongAdder();
+        final LongAdder read = new LongAdder();
+
+        @Override
+        public Optional<byte[]> find(String name) {
+            Optional<byte[]> found = Optional.ofNullable(contents.get(name));
+            found.ifPresent(content -> read.add(content.length));
+            return found;
+        }
+
+        @Override
+        public boolean create(String name, byte[] content) {
+            written.add(content.length);
+            return contents.putIfAbsent(name, content) == null;
+        }
+
+        @Override
+        public List<String> list(String prefix) {
+            return contents.keySet().stream().filter(name -> name.startsWith(prefix)).toList();
+        }
+
+        @Override
+        public void delete(String name) {
+            contents.remove(name);
+        }
+    }
+}
