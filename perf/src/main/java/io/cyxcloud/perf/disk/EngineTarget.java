@@ -30,6 +30,7 @@ final class EngineTarget implements StoreTarget {
                 preset.queueCountMax(),
                 preset.batchBytesMax(),
                 preset.coalesceBytesMax(),
+                1 << 20,
                 true, // direct I/O
                 preset.maintenance());
     }

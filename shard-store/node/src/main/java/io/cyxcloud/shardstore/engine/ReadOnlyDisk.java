@@ -2,6 +2,7 @@ package io.cyxcloud.shardstore.engine;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.shardstore.engine.index.IndexSource;
+import io.cyxcloud.shardstore.engine.index.RocksIndex;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
 import io.cyxcloud.shardstore.engine.log.SegmentFile;
 import io.cyxcloud.shardstore.engine.log.SegmentFiles;
@@ -55,8 +56,9 @@ final class ReadOnlyDisk implements SegmentFiles {
         }
     }
 
-    IndexSource index() {
-        return IndexSource.rocks(copy);
+    IndexSource index(long cacheBytes) {
+        RocksIndex.markSuspect(copy); // A copy is opened only once.
+        return IndexSource.rocks(copy, cacheBytes);
     }
 
     /** Deletes the copy of the index, which must be closed. */

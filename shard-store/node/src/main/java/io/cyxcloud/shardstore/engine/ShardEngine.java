@@ -163,7 +163,7 @@ public final class ShardEngine implements AutoCloseable {
                 return new ShardEngine(
                         "read-only",
                         disk,
-                        disk.index(),
+                        disk.index(config.indexCacheBytes()),
                         config,
                         listener,
                         clock,
@@ -174,9 +174,17 @@ public final class ShardEngine implements AutoCloseable {
                             }
                         });
             }
-            IndexSource source = IndexSource.rocks(directory.resolve("index"));
+            IndexSource source =
+                    IndexSource.rocks(directory.resolve("index"), config.indexCacheBytes());
             String name = String.valueOf(directory.getFileName());
-            return new ShardEngine(name, files, source, config, listener, clock, priority, lock);
+            try {
+                return new ShardEngine(
+                        name, files, source, config, listener, clock, priority, lock);
+            } catch (ShardIndex.IndexException _) {
+                // The index is now suspect, so this attempt verifies it first.
+                return new ShardEngine(
+                        name, files, source, config, listener, clock, priority, lock);
+            }
         } catch (IOException | ShardIndex.IndexException e) {
             lock.close();
             throw new StorageDirectoryException(
@@ -229,7 +237,7 @@ public final class ShardEngine implements AutoCloseable {
         this.openedAt = recovered.end();
         try {
             this.log = new CommitLog(files, recovered, config, listener, this::markSuspect);
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             index.close();
             throw e;
         }

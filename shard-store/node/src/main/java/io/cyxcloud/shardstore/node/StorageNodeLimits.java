@@ -48,6 +48,27 @@ public record StorageNodeLimits(
         return new StorageNodeLimits(server, 1, 1024, 10_000, Duration.ofSeconds(1));
     }
 
+    /** Multiplies the readers and the limits on requests, for a larger machine. */
+    public StorageNodeLimits scaledBy(int factor) {
+        ServerLimits scaled =
+                new ServerLimits(
+                        factor * server.connectionsMax(),
+                        factor * server.requestsPerConnectionMax(),
+                        factor * server.requestsPerNodeMax(),
+                        server.bytesPerConnectionMax(),
+                        factor * server.bytesPerDiskMax(),
+                        server.handshakeTimeoutMs(),
+                        server.stallTimeoutMs(),
+                        server.idleTimeoutMs(),
+                        server.retryAfterMs());
+        return new StorageNodeLimits(
+                scaled,
+                factor * readThreads,
+                factor * readQueueCountMax,
+                factor * unpublishedCountMax,
+                heartbeatPeriod);
+    }
+
     public StorageNodeLimits withHeartbeatPeriod(Duration period) {
         return new StorageNodeLimits(
                 server, readThreads, readQueueCountMax, unpublishedCountMax, period);

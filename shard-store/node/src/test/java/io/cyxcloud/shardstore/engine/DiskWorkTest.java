@@ -113,4 +113,16 @@ final class DiskWorkTest {
         assertThat(store.files.reads).hasSize(5).isSorted();
         assertThat(store.faults.steps()).isEqualTo(steps);
     }
+
+    @Test
+    void aSuspectSegmentWithIntactHeadersNeedsNoScanOfTheIndex() {
+        List.of(1, 2).forEach(this::put);
+        store.log.sealIf(_ -> true);
+        store.files.reads.clear();
+
+        store.scrubber.verifySegment(0);
+
+        assertThat(store.files.reads).hasSize(3);
+        assertThat(store.index.scanCount).isZero();
+    }
 }

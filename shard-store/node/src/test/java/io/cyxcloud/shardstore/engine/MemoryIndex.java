@@ -84,6 +84,7 @@ final class MemoryIndex implements ShardIndex, IndexSource {
     private State durable = new State();
     private State visible = new State();
     private final List<Consumer<State>> unflushed = new ArrayList<>();
+    int scanCount;
 
     MemoryIndex(DiskFaultInjector faults) {
         this.faults = faults;
@@ -211,6 +212,7 @@ final class MemoryIndex implements ShardIndex, IndexSource {
 
     @Override
     public void forEachAfter(Optional<ShardId> after, BiPredicate<ShardId, IndexEntry> visitor) {
+        scanCount++;
         if (after.isPresent()) {
             throw new UnsupportedOperationException("only unordered full scans are supported");
         }

@@ -89,6 +89,7 @@ final class ShardEngineTest {
                 queueCountMax,
                 400 << 10,
                 0,
+                1 << 20,
                 true,
                 DiskMaintenanceConfig.standard());
     }

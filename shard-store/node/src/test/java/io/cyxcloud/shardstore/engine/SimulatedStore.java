@@ -54,6 +54,7 @@ final class SimulatedStore {
                     64,
                     48 << 10,
                     0,
+                    1 << 20,
                     false,
                     new DiskMaintenanceConfig(
                             30, 1, Duration.ofDays(1), 1, Duration.ofDays(1), Duration.ofDays(1)));

@@ -73,6 +73,7 @@ final class StreamedShardTest {
                         4,
                         4 << 20,
                         1 << 20,
+                        1 << 20,
                         true,
                         maintenance);
         EngineListener listener =

@@ -38,6 +38,7 @@ public final class TestShards {
                     256,
                     400 << 10,
                     1 << 20,
+                    1 << 20,
                     true,
                     DiskMaintenanceConfig.standard());
 

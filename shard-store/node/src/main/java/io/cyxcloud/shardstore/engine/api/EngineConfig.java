@@ -17,6 +17,7 @@ import io.cyxcloud.shardstore.protocol.ShardLimits;
  *     verified after a crash
  * @param coalesceBytesMax memory for joining the pieces of streamed shards into larger writes; 0
  *     writes each piece by itself
+ * @param indexCacheBytes size of the index's block cache
  * @param directWrites whether to use O_DIRECT where the file system supports it
  * @param maintenance background maintenance settings
  */
@@ -29,6 +30,7 @@ public record EngineConfig(
         int queueCountMax,
         long batchBytesMax,
         long coalesceBytesMax,
+        long indexCacheBytes,
         boolean directWrites,
         DiskMaintenanceConfig maintenance) {
     /** A record's offset in pages must fit in 31 bits. */
@@ -64,6 +66,7 @@ public record EngineConfig(
         require(queueCountMax > 0, "queueCountMax", queueCountMax, "> 0");
         require(batchBytesMax >= recordBytesMax, "batchBytesMax", batchBytesMax, oneRecord);
         require(coalesceBytesMax >= 0, "coalesceBytesMax", coalesceBytesMax, ">= 0");
+        require(indexCacheBytes > 0, "indexCacheBytes", indexCacheBytes, "> 0");
     }
 
     /**
@@ -85,16 +88,21 @@ public record EngineConfig(
                 1024,
                 40L << 20,
                 4L << 20,
+                2L << 20,
                 true,
                 maintenance);
     }
 
     public EngineConfig withCapacityAtMost(long capacityBytesMax) {
-        return with(Math.min(capacityBytes, capacityBytesMax), freeBytesMin);
+        return with(Math.min(capacityBytes, capacityBytesMax), freeBytesMin, indexCacheBytes);
     }
 
     public EngineConfig withFreeBytesMin(long bytes) {
-        return with(capacityBytes, bytes);
+        return with(capacityBytes, bytes, indexCacheBytes);
+    }
+
+    public EngineConfig withIndexCacheBytes(long bytes) {
+        return with(capacityBytes, freeBytesMin, bytes);
     }
 
     /** Returns the bytes until the disk counts as full, given the bytes until puts are rejected. */
@@ -103,7 +111,7 @@ public record EngineConfig(
         return Math.max(0, remainingBytes - margin);
     }
 
-    private EngineConfig with(long newCapacityBytes, long newFreeBytesMin) {
+    private EngineConfig with(long newCapacityBytes, long newFreeBytesMin, long newCacheBytes) {
         return new EngineConfig(
                 newCapacityBytes,
                 newFreeBytesMin,
@@ -113,6 +121,7 @@ public record EngineConfig(
                 queueCountMax,
                 batchBytesMax,
                 coalesceBytesMax,
+                newCacheBytes,
                 directWrites,
                 maintenance);
     }

@@ -133,11 +133,6 @@ final class IndexKeys {
         return next;
     }
 
-    static boolean startsWith(byte[] key, byte[] prefix) {
-        return key.length >= prefix.length
-                && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
-    }
-
     private static ByteBuffer put(char kind, ShardId shard, int moreBytes) {
         UUID stream = shard.chunk().stream().value();
         return ByteBuffer.allocate(1 + SHARD_BYTES + moreBytes)

@@ -10,16 +10,16 @@ public interface IndexSource {
     /** Replaces any existing index with an empty one. */
     ShardIndex create();
 
-    static IndexSource rocks(Path directory) {
+    static IndexSource rocks(Path directory, long cacheBytes) {
         return new IndexSource() {
             @Override
             public ShardIndex open() {
-                return RocksIndex.open(directory);
+                return RocksIndex.open(directory, cacheBytes);
             }
 
             @Override
             public ShardIndex create() {
-                return RocksIndex.create(directory);
+                return RocksIndex.create(directory, cacheBytes);
             }
         };
     }

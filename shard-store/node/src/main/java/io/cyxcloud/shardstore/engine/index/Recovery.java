@@ -26,9 +26,15 @@ public final class Recovery {
      * The recovered state.
      *
      * @param end the position of the next write; torn records beyond it are still in the file
+     * @param scrubbed the scrubber's cursor
      * @param foundDamage whether files had changed in a way that a crash does not explain
      */
-    public record Result(ShardIndex index, SegmentUsage usage, LogPoint end, boolean foundDamage) {}
+    public record Result(
+            ShardIndex index,
+            SegmentUsage usage,
+            LogPoint end,
+            LogPoint scrubbed,
+            boolean foundDamage) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
     private static final int PAGE = RecordCodec.ALIGNMENT_BYTES;
@@ -75,7 +81,7 @@ public final class Recovery {
             if (sizes.containsKey(end.segment())) {
                 usage.setSizeBytes(end.segment(), end.offset());
             }
-            return new Result(index, usage, end, foundDamage);
+            return new Result(index, usage, end, index.scrubbed(), foundDamage);
         } catch (IOException | RuntimeException e) {
             index.close();
             throw e;

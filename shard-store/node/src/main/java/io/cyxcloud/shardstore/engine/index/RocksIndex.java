@@ -25,6 +25,7 @@ import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Holder;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -43,31 +44,59 @@ import org.slf4j.LoggerFactory;
  * it covers, and RocksDB persists batches atomically and in order, so a surviving checkpoint
  * implies that all earlier entries survived.
  *
- * <p>Memory use is kept low because many nodes may share a process: at most two 2 MiB memtables and
- * a 1 MiB block cache. Thread-safe, but must not be used after {@link #close}.
+ * <p>Opening does not read a large index. RocksDB checks each block that it reads, and a failure
+ * leaves a marker file. The next open then verifies everything, and replaces a damaged index.
+ *
+ * <p>Memory is two memtables and the block cache, which also holds the partitions of the filters
+ * and block indexes. Thread-safe, but must not be used after {@link #close}.
  */
 public final class RocksIndex implements ShardIndex {
     private static final Logger LOG = LoggerFactory.getLogger(RocksIndex.class);
     private static final long MEMTABLE_BYTES = 2L << 20;
     private static final int MEMTABLE_COUNT = 2;
     private static final double MEMTABLE_BLOOM_RATIO = 0.02;
-    private static final long CACHE_BYTES = 1L << 20;
-    private static final long FILE_BYTES = 8L << 20;
-    private static final int OPEN_FILES_MAX = 32;
+    private static final long READ_ONLY_CACHE_BYTES = 2L << 20;
+    private static final double CACHE_FILTER_SHARE = 0.8;
+
+    /** 100 million shards take about 130 files. Reopening one would read its whole filter. */
+    private static final long FILE_BYTES = 64L << 20;
+
+    private static final int OPEN_FILES_MAX = 256;
+
+    /** Every few flushes rewrite the first level, which by default has up to 256 MiB. */
+    private static final long FIRST_LEVEL_BYTES = 16L << 20;
+
+    /** Opening replays the manifest, which otherwise grows with every flush. */
+    private static final long MANIFEST_BYTES_MAX = 1L << 20;
+
+    /** Verifying this much at every open costs less than the replay of one segment. */
+    static final long VERIFIED_BYTES_MAX = 4L << 20;
+
+    private static final String SUSPECT_MARKER = "SUSPECT";
     private static final int BLOOM_BITS = 10;
     private static final byte[] EMPTY_VALUE = {};
     private static final byte[] FORMAT = {4};
 
     private final BloomFilter bloom = new BloomFilter(BLOOM_BITS);
-    private final Cache cache = new LRUCache(CACHE_BYTES);
+    private final Path directory;
+    private final boolean readOnly;
+    private final Cache cache;
     private final Options options;
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
     private final RocksDB db;
     private boolean replacesDamaged;
 
-    private RocksIndex(Path directory, boolean readOnly) throws RocksDBException {
+    private RocksIndex(Path directory, long cacheBytes, boolean readOnly) throws RocksDBException {
+        this.directory = directory;
+        this.readOnly = readOnly;
+        this.cache = new LRUCache(cacheBytes, -1, false, CACHE_FILTER_SHARE);
         BlockBasedTableConfig table =
-                new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(bloom);
+                new BlockBasedTableConfig()
+                        .setBlockCache(cache)
+                        .setFilterPolicy(bloom)
+                        .setCacheIndexAndFilterBlocks(true)
+                        .setIndexType(IndexType.kTwoLevelIndexSearch)
+                        .setPartitionFilters(true);
         this.options =
                 new Options()
                         .setCreateIfMissing(!readOnly)
@@ -76,7 +105,12 @@ public final class RocksIndex implements ShardIndex {
                         .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO)
                         .setMemtableWholeKeyFiltering(true)
                         .setTargetFileSizeBase(FILE_BYTES)
+                        .setMaxBytesForLevelBase(FIRST_LEVEL_BYTES)
+                        .setMaxManifestFileSize(MANIFEST_BYTES_MAX)
                         .setMaxOpenFiles(OPEN_FILES_MAX)
+                        .setTableCacheNumshardbits(0)
+                        // otherwise opening reads the end of many table files
+                        .setSkipStatsUpdateOnDbOpen(true)
                         .setKeepLogFileNum(2)
                         // preallocating the manifest would consume the space reserve
                         .setAllowFAllocate(false)
@@ -93,12 +127,12 @@ public final class RocksIndex implements ShardIndex {
     }
 
     /** Opens the index, or replaces it with an empty one if it is damaged. */
-    static RocksIndex open(Path directory) {
+    static RocksIndex open(Path directory, long cacheBytes) {
         RocksDB.loadLibrary();
         try {
-            RocksIndex index = new RocksIndex(directory, false);
+            RocksIndex index = new RocksIndex(directory, cacheBytes, false);
             try {
-                index.db.verifyChecksum();
+                index.verifyIfSmallOrSuspect();
                 if (index.checkOrInitFormat()) {
                     return index;
                 }
@@ -114,7 +148,7 @@ public final class RocksIndex implements ShardIndex {
             }
             LOG.warn("index {} is unreadable and will be rebuilt: {}", directory, e.getMessage());
         }
-        RocksIndex created = create(directory);
+        RocksIndex created = create(directory, cacheBytes);
         created.replacesDamaged = true;
         return created;
     }
@@ -125,11 +159,11 @@ public final class RocksIndex implements ShardIndex {
     }
 
     /** Replaces any existing index with an empty one. */
-    static RocksIndex create(Path directory) {
+    static RocksIndex create(Path directory, long cacheBytes) {
         RocksDB.loadLibrary();
         deleteTree(directory);
         try {
-            RocksIndex index = new RocksIndex(directory, false);
+            RocksIndex index = new RocksIndex(directory, cacheBytes, false);
             var _ = index.checkOrInitFormat();
             return index;
         } catch (RocksDBException e) {
@@ -141,10 +175,35 @@ public final class RocksIndex implements ShardIndex {
     public static RocksIndex openReadOnly(Path directory) {
         RocksDB.loadLibrary();
         try {
-            return new RocksIndex(directory, true);
+            return new RocksIndex(directory, READ_ONLY_CACHE_BYTES, true);
         } catch (RocksDBException e) {
             throw new IndexException(e);
         }
+    }
+
+    /** Makes the next open verify the whole index. If that is lost, a read fails again. */
+    public static void markSuspect(Path directory) {
+        try {
+            var _ = directory.resolve(SUSPECT_MARKER).toFile().createNewFile();
+        } catch (IOException e) {
+            LOG.debug("cannot mark index {} as suspect", directory, e);
+        }
+    }
+
+    private void verifyIfSmallOrSuspect() throws RocksDBException {
+        Path marker = directory.resolve(SUSPECT_MARKER);
+        if (Files.exists(marker)
+                || db.getLongProperty("rocksdb.live-sst-files-size") <= VERIFIED_BYTES_MAX) {
+            db.verifyChecksum();
+            var _ = marker.toFile().delete(); // A marker that stays only costs time.
+        }
+    }
+
+    private IndexException failure(RocksDBException cause) {
+        if (!readOnly && !DiskErrors.isFull(cause)) {
+            markSuspect(directory);
+        }
+        return new IndexException(cause);
     }
 
     private boolean checkOrInitFormat() throws RocksDBException {
@@ -220,7 +279,7 @@ public final class RocksIndex implements ShardIndex {
             }
             db.write(unlogged, batch);
         } catch (RocksDBException e) {
-            throw new IndexException(e);
+            throw failure(e);
         }
     }
 
@@ -283,28 +342,19 @@ public final class RocksIndex implements ShardIndex {
         try {
             db.put(unlogged, key, IndexKeys.encode(point));
         } catch (RocksDBException e) {
-            throw new IndexException(e);
+            throw failure(e);
         }
     }
 
     @Override
     public void forEachAfter(Optional<ShardId> after, BiPredicate<ShardId, IndexEntry> visitor) {
         byte[] start = after.map(IndexKeys::shard).orElse(IndexKeys.SHARDS);
-        try (var entries = db.newIterator()) {
-            entries.seek(start);
-            if (after.isPresent() && entries.isValid() && Arrays.equals(entries.key(), start)) {
-                entries.next();
-            }
-            while (entries.isValid()
-                    && IndexKeys.startsWith(entries.key(), IndexKeys.SHARDS)
-                    && visitor.test(
-                            IndexKeys.shard(entries.key()), IndexEntry.decode(entries.value()))) {
-                entries.next();
-            }
-            entries.status();
-        } catch (RocksDBException e) {
-            throw new IndexException(e);
-        }
+        scan(
+                IndexKeys.SHARDS,
+                start,
+                (key, value) ->
+                        Arrays.equals(key, start)
+                                || visitor.test(IndexKeys.shard(key), IndexEntry.decode(value)));
     }
 
     @Override
@@ -321,7 +371,7 @@ public final class RocksIndex implements ShardIndex {
         try (FlushOptions flushOptions = new FlushOptions().setWaitForFlush(waiting)) {
             db.flush(flushOptions);
         } catch (RocksDBException e) {
-            throw new IndexException(e);
+            throw failure(e);
         }
     }
 
@@ -349,23 +399,32 @@ public final class RocksIndex implements ShardIndex {
         try {
             return Optional.ofNullable(value != null && value.length > 0 ? value : db.get(key));
         } catch (RocksDBException e) {
-            throw new IndexException(e);
+            throw failure(e);
         }
     }
 
     private void scan(byte[] prefix, BiConsumer<byte[], byte[]> visitor) {
+        scan(
+                prefix,
+                prefix,
+                (key, value) -> {
+                    visitor.accept(key, value);
+                    return true;
+                });
+    }
+
+    private void scan(byte[] prefix, byte[] start, BiPredicate<byte[], byte[]> visitor) {
         // The bound stops the iterator from skipping over the deleted keys of later prefixes.
         try (Slice end = new Slice(IndexKeys.successor(prefix));
                 ReadOptions bounded = new ReadOptions().setIterateUpperBound(end);
                 var entries = db.newIterator(bounded)) {
-            entries.seek(prefix);
-            while (entries.isValid() && IndexKeys.startsWith(entries.key(), prefix)) {
-                visitor.accept(entries.key(), entries.value());
+            entries.seek(start);
+            while (entries.isValid() && visitor.test(entries.key(), entries.value())) {
                 entries.next();
             }
             entries.status();
         } catch (RocksDBException e) {
-            throw new IndexException(e);
+            throw failure(e);
         }
     }
 

@@ -2,12 +2,16 @@ package io.cyxcloud.shardstore.engine.index;
 
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the total and live bytes of each segment. Updated under the {@link
- * io.cyxcloud.shardstore.engine.write.CommitLog} lock and readable from any thread.
+ * io.cyxcloud.shardstore.engine.write.CommitLog} lock and readable from any thread. A disk has
+ * 100,000 segments or more, so totals and the order for compaction are updated with each change.
  */
 public final class SegmentUsage {
     /**
@@ -21,6 +25,19 @@ public final class SegmentUsage {
         public long garbageBytes() {
             return sizeBytes - liveBytes;
         }
+
+        public double garbageRatio() {
+            return sizeBytes == 0 ? 1 : (double) garbageBytes() / sizeBytes;
+        }
+    }
+
+    /** A segment with garbage. Ordered by garbage ratio, and then by number. */
+    public record Candidate(long segment, Sizes sizes) implements Comparable<Candidate> {
+        @Override
+        public int compareTo(Candidate other) {
+            int order = Double.compare(sizes.garbageRatio(), other.sizes.garbageRatio());
+            return order != 0 ? order : Long.compare(segment, other.segment);
+        }
     }
 
     private record Copied(long segment, long bytes) {}
@@ -28,13 +45,20 @@ public final class SegmentUsage {
     private final ConcurrentSkipListMap<Long, Sizes> segments = new ConcurrentSkipListMap<>();
     private volatile Copied copied = new Copied(0, 0);
     private final AtomicLong totalBytes = new AtomicLong();
+    private final AtomicLong totalLiveBytes = new AtomicLong();
+    private final NavigableSet<Candidate> candidates = new ConcurrentSkipListSet<>();
+
+    // The argument and the current result of the last call of sizeBytesBefore. Guarded by this.
+    private long mark;
+    private long bytesBeforeMark;
 
     /** Creates the tracker, ignoring live byte counts of segments whose files no longer exist. */
     public static SegmentUsage of(Map<Long, Long> sizes, Map<Long, Long> liveBytes) {
         SegmentUsage use = new SegmentUsage();
         for (var segment : sizes.entrySet()) {
-            use.setSizeBytes(segment.getKey(), segment.getValue());
-            use.setLiveBytes(segment.getKey(), liveBytes.getOrDefault(segment.getKey(), 0L));
+            use.set(
+                    segment.getKey(),
+                    new Sizes(segment.getValue(), liveBytes.getOrDefault(segment.getKey(), 0L)));
         }
         return use;
     }
@@ -51,20 +75,57 @@ public final class SegmentUsage {
     void setLiveBytes(long segment, long liveBytes) {
         Sizes before = segments.get(segment);
         if (before != null) {
-            segments.put(segment, new Sizes(before.sizeBytes, liveBytes));
+            set(segment, new Sizes(before.sizeBytes, liveBytes));
         }
     }
 
     public void setSizeBytes(long segment, long sizeBytes) {
-        Sizes before = segments.put(segment, new Sizes(sizeBytes, liveBytes(segment)));
-        totalBytes.addAndGet(sizeBytes - (before == null ? 0 : before.sizeBytes));
+        set(segment, new Sizes(sizeBytes, liveBytes(segment)));
     }
 
     public void remove(long segment) {
-        Sizes before = segments.remove(segment);
+        set(segment, null);
+    }
+
+    private synchronized void set(long segment, @Nullable Sizes now) {
+        Sizes before = now == null ? segments.remove(segment) : segments.put(segment, now);
+        long addedBytes = 0;
+        long addedLiveBytes = 0;
         if (before != null) {
-            totalBytes.addAndGet(-before.sizeBytes);
+            addedBytes -= before.sizeBytes;
+            addedLiveBytes -= before.liveBytes;
+            candidates.remove(new Candidate(segment, before));
         }
+        if (now != null) {
+            addedBytes += now.sizeBytes;
+            addedLiveBytes += now.liveBytes;
+            if (now.garbageRatio() > 0) {
+                candidates.add(new Candidate(segment, now));
+            }
+        }
+        totalBytes.addAndGet(addedBytes);
+        totalLiveBytes.addAndGet(addedLiveBytes);
+        bytesBeforeMark += segment < mark ? addedBytes : 0;
+    }
+
+    /** Returns a live view, highest ratio first. It may miss a segment that is changing. */
+    public Iterable<Candidate> byGarbage() {
+        return candidates.descendingSet();
+    }
+
+    /**
+     * Returns the size of all earlier segments. Visits only those since the last call's segment.
+     */
+    public synchronized long sizeBytesBefore(long segment) {
+        if (segment < mark) {
+            mark = 0;
+            bytesBeforeMark = 0;
+        }
+        for (Sizes passed : segments.subMap(mark, segment).values()) {
+            bytesBeforeMark += passed.sizeBytes;
+        }
+        mark = segment;
+        return bytesBeforeMark;
     }
 
     /** Returns a live view in log order. */
@@ -91,6 +152,6 @@ public final class SegmentUsage {
     }
 
     public long liveBytes() {
-        return segments.values().stream().mapToLong(Sizes::liveBytes).sum();
+        return totalLiveBytes.get();
     }
 }

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * no I/O under its lock.
  */
 final class ReadChannels implements AutoCloseable {
-    /** Twelve disks and their indexes then need about 1,200 descriptors, whatever they store. */
+    /** Twelve disks and their indexes then need under 4,000 descriptors, whatever they store. */
     static final int IDLE_COUNT_MAX = 64;
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadChannels.class);

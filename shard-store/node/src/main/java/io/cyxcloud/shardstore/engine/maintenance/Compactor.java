@@ -111,34 +111,27 @@ public final class Compactor {
             }
         }
         log.sealIf(used ->
-                used.garbageBytes() >= SEAL_GARBAGE_BYTES_MIN && garbageRatio(used) >= ratioMin);
+                used.garbageBytes() >= SEAL_GARBAGE_BYTES_MIN && used.garbageRatio() >= ratioMin);
         return false;
     }
 
     private Optional<Long> victim(NavigableSet<Long> writable, double ratioMin) throws IOException {
         long freeBytes = deferred.isEmpty() ? 0 : files.freeBytes();
-        Optional<Long> best = Optional.empty();
-        double bestRatio = ratioMin;
-        for (var segment : usage.all().headMap(writable.last()).entrySet()) {
-            if (writable.contains(segment.getKey())) {
-                continue;
+        for (SegmentUsage.Candidate candidate : usage.byGarbage()) {
+            long segment = candidate.segment();
+            if (candidate.sizes().garbageRatio() < ratioMin) {
+                break;
             }
-            SegmentUsage.Sizes used = segment.getValue();
-            Deferral before = deferred.get(segment.getKey());
+            Deferral before = deferred.get(segment);
             boolean eligible =
                     before == null
-                            || before.garbageBytes != used.garbageBytes()
+                            || before.garbageBytes != candidate.sizes().garbageBytes()
                             || before.freeBytes <= freeBytes;
-            if (eligible && garbageRatio(used) >= bestRatio) {
-                best = Optional.of(segment.getKey());
-                bestRatio = garbageRatio(used);
+            if (eligible && segment < writable.last() && !writable.contains(segment)) {
+                return Optional.of(segment);
             }
         }
-        return best;
-    }
-
-    private static double garbageRatio(SegmentUsage.Sizes used) {
-        return used.sizeBytes() == 0 ? 1 : (double) used.garbageBytes() / used.sizeBytes();
+        return Optional.empty();
     }
 
     private boolean compact(long segment, MaintenanceThrottle throttle) throws IOException {

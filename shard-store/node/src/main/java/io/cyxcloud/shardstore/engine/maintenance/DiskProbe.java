@@ -5,8 +5,9 @@ import io.cyxcloud.shardstore.engine.log.DiskErrors;
 import io.cyxcloud.shardstore.engine.log.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -62,16 +63,20 @@ public final class DiskProbe {
         if (failureCount >= FAILURE_COUNT_MAX) {
             return;
         }
-        List<Long> segments = nonEmptySegments();
-        if (segments.isEmpty()) {
-            return;
-        }
-        int first = (int) Math.floorMod(next++, (long) segments.size());
-        int stride = Math.max(1, segments.size() / SEGMENT_COUNT_MAX);
-        int tries = Math.min(segments.size(), SEGMENT_COUNT_MAX);
+        Set<Long> tried = new HashSet<>();
         String failure = "";
-        for (int i = 0; i < tries; i++) {
-            long segment = segments.get((first + i * stride) % segments.size());
+        long from = next;
+        while (tried.size() < SEGMENT_COUNT_MAX) {
+            Long segment = firstUntried(from, tried);
+            if (segment == null) {
+                break;
+            }
+            if (tried.isEmpty()) {
+                next = segment + 1;
+            }
+            tried.add(segment);
+            // Neighbors may share a bad area of the disk.
+            from = segment + numberRange() / SEGMENT_COUNT_MAX;
             @Nullable IOException error = tryRead(segment);
             if (error == null) {
                 failureCount = 0;
@@ -82,6 +87,9 @@ public final class DiskProbe {
             if (DiskErrors.isMediaError(error)) {
                 onSuspectSegment.accept(segment);
             }
+        }
+        if (tried.isEmpty()) {
+            return;
         }
         failureCount++;
         lastFailure = "disk is not responding: " + failure;
@@ -96,15 +104,22 @@ public final class DiskProbe {
         return lastFailure;
     }
 
-    private List<Long> nonEmptySegments() {
-        List<Long> segments = new ArrayList<>();
-        usage.all()
-                .forEach((segment, used) -> {
-                    if (used.sizeBytes() > 0) {
-                        segments.add(segment);
-                    }
-                });
-        return segments;
+    /** Returns the next segment that is not empty, continuing with the first after the last. */
+    private @Nullable Long firstUntried(long from, Set<Long> tried) {
+        for (var part : List.of(usage.all().tailMap(from), usage.all().headMap(from))) {
+            for (var segment : part.entrySet()) {
+                if (segment.getValue().sizeBytes() > 0 && !tried.contains(segment.getKey())) {
+                    return segment.getKey();
+                }
+            }
+        }
+        return null;
+    }
+
+    private long numberRange() {
+        var first = usage.all().firstEntry();
+        var last = usage.all().lastEntry();
+        return first == null || last == null ? 0 : last.getKey() - first.getKey();
     }
 
     private @Nullable IOException tryRead(long segment) {

@@ -8,6 +8,7 @@ import io.cyxcloud.shardstore.engine.index.ShardIndex;
 import io.cyxcloud.shardstore.engine.log.IndexEntry;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
 import io.cyxcloud.shardstore.engine.log.RecordHeader;
+import io.cyxcloud.shardstore.engine.log.RecordKind;
 import io.cyxcloud.shardstore.engine.log.RecordReader;
 import io.cyxcloud.shardstore.engine.log.SegmentFiles;
 import io.cyxcloud.shardstore.engine.log.SegmentScan;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 
 /**
  * Verifies the checksums and the hash of every live record once per period, in log order, so that
@@ -45,7 +47,7 @@ public final class Scrubber {
         this.usage = recovered.usage();
         this.log = log;
         this.listener = listener;
-        this.cursor = index.scrubbed();
+        this.cursor = recovered.scrubbed();
     }
 
     /** Returns the number of corrupt records found since startup. */
@@ -57,10 +59,7 @@ public final class Scrubber {
     public int progressPermille() {
         LogPoint at = cursor;
         long total = Math.max(1, usage.sizeBytes());
-        long before =
-                usage.all().headMap(at.segment()).values().stream()
-                        .mapToLong(SegmentUsage.Sizes::sizeBytes)
-                        .sum();
+        long before = usage.sizeBytesBefore(at.segment());
         return (int) Math.min(PERMILLE, (before + at.offset()) * PERMILLE / total);
     }
 
@@ -102,17 +101,61 @@ public final class Scrubber {
     }
 
     /**
-     * Verifies every shard that the index locates in a segment. This scans the entire index, so use
-     * it only for suspect segments.
+     * Verifies every shard that the index locates in a segment, in log order. Scans the entire
+     * index only if the segment's headers do not account for its live bytes.
      */
     public void verifySegment(long segment) {
         Map<LogPoint, Runnable> inLogOrder = new TreeMap<>();
-        index.forEach((shard, entry) -> {
-            if (entry.position().segment() == segment) {
-                inLogOrder.put(entry.position(), () -> verify(shard, entry));
-            }
-        });
+        BiConsumer<ShardId, IndexEntry> collect =
+                (shard, entry) -> {
+                    if (entry.position().segment() == segment) {
+                        inLogOrder.put(entry.position(), () -> verify(shard, entry));
+                    }
+                };
+        if (!findByHeaders(segment, collect)) {
+            index.forEach(collect);
+        }
         inLogOrder.values().forEach(Runnable::run);
+    }
+
+    /** Visits the live shards whose headers are readable, and returns whether those are all. */
+    private boolean findByHeaders(long segment, BiConsumer<ShardId, IndexEntry> visitor) {
+        boolean sealed = segment < log.end().segment();
+        // Read before the scan, so that a deletion cannot make up for a skipped record.
+        SegmentUsage.Sizes used = usage.all().get(segment);
+        if (!sealed || used == null) {
+            return false;
+        }
+        AtomicLong foundBytes = new AtomicLong();
+        try {
+            var _ =
+                    new SegmentScan(files)
+                            .scan(
+                                    new LogPoint(segment, 0),
+                                    used.sizeBytes(),
+                                    (header, at) -> {
+                                        if (isLive(header, at)) {
+                                            foundBytes.addAndGet(header.recordBytes());
+                                            if (header.kind() == RecordKind.SHARD) {
+                                                visitor.accept(
+                                                        header.shard(), IndexEntry.of(header, at));
+                                            }
+                                        }
+                                    });
+        } catch (IOException _) {
+            return false; // Verifying the shards reports it.
+        }
+        return foundBytes.get() == used.liveBytes();
+    }
+
+    private boolean isLive(RecordHeader header, LogPoint at) {
+        return switch (header.kind()) {
+            case TOMBSTONE -> index.tombstone(header.shard()).filter(at::equals).isPresent();
+            case SHARD ->
+                    index.find(header.shard())
+                            .filter(IndexEntry.of(header, at)::equals)
+                            .isPresent();
+        };
     }
 
     private void move(LogPoint to) {
@@ -131,20 +174,11 @@ public final class Scrubber {
         }
 
         void verify(RecordHeader header, LogPoint at) {
-            ShardId shard = header.shard();
-            switch (header.kind()) {
-                case TOMBSTONE -> {
-                    if (index.tombstone(shard).filter(at::equals).isPresent()) {
-                        seenBytes += header.recordBytes();
-                    }
-                }
-                case SHARD -> {
-                    IndexEntry entry = IndexEntry.of(header, at);
-                    if (index.find(shard).filter(entry::equals).isPresent()) {
-                        Scrubber.this.verify(shard, entry);
-                        seenBytes += header.recordBytes();
-                        verified += header.recordBytes();
-                    }
+            if (isLive(header, at)) {
+                seenBytes += header.recordBytes();
+                if (header.kind() == RecordKind.SHARD) {
+                    Scrubber.this.verify(header.shard(), IndexEntry.of(header, at));
+                    verified += header.recordBytes();
                 }
             }
             if (verified >= bytes) {

@@ -84,8 +84,13 @@ public final class CommitLog implements AutoCloseable {
                         config.batchBytesMax(),
                         usage::setSizeBytes);
         this.end = recovered.end();
-        // The owner of the callback is still being constructed.
-        new DeletedPayloads(files, index, usage, _ -> {}).wipeAllPending();
+        try {
+            // The owner of the callback is still being constructed.
+            new DeletedPayloads(files, index, usage, _ -> {}).wipeAllPending();
+        } catch (ShardIndex.IndexException e) {
+            writer.close();
+            throw e;
+        }
         this.deletedPayloads = new DeletedPayloads(files, index, usage, onSuspectSegment);
     }
 

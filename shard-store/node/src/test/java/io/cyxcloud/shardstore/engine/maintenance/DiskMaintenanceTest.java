@@ -64,6 +64,7 @@ final class DiskMaintenanceTest {
                         256,
                         400 << 10,
                         0,
+                        1 << 20,
                         true,
                         eager);
         EngineListener listener =

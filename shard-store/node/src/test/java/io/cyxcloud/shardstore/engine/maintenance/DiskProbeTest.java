@@ -94,4 +94,18 @@ final class DiskProbeTest {
         steps(20);
         assertThat(lost).isEmpty();
     }
+
+    @Test
+    void aBadAreaOfALargeDiskIsOnlySuspect() throws IOException {
+        for (long segment = 4; segment < 2_000; segment++) {
+            files.create(segment).close();
+            use.setSizeBytes(segment, 10);
+        }
+        for (long segment = 0; segment < 100; segment++) {
+            files.unreadable.put(segment, broken);
+        }
+        steps(20);
+        assertThat(lost).isEmpty();
+        assertThat(suspects).hasSize(20).doesNotHaveDuplicates();
+    }
 }
