@@ -8,6 +8,7 @@ import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.CompressionType;
 import org.rocksdb.Env;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -28,10 +29,13 @@ public final class BoundedRocksDb {
 
     public static final long BUDGET_BYTES_MIN = 48L << 20;
 
-    private static final long WRITE_BUFFERS_BYTES = 16L << 20;
+    private static final long WRITE_BUFFERS_BYTES_MIN = 16L << 20;
 
-    /** The write buffer limit of one store. The shared limit is the effective one. */
-    private static final long STORE_BUFFER_BYTES = 4L << 20;
+    /** A snapshot waits for a flush, and a scan passes the buffered versions of each row. */
+    private static final long WRITE_BUFFERS_BYTES_MAX = 256L << 20;
+
+    /** More than the files of a billion rows. Reopening a file would read its whole filter. */
+    private static final int OPEN_FILES_MAX = 16_384;
 
     /**
      * Smaller than RocksDB's default of 1 MiB, with which the arenas of dozens of small stores
@@ -44,11 +48,11 @@ public final class BoundedRocksDb {
     /** The fraction of a write buffer used for its Bloom filter: ten bits per 60-byte row. */
     static final double BUFFER_FILTER_SHARE = 0.02;
 
-    /**
-     * A file's index and filter must fit into one cache shard, or every lookup rereads them.
-     * RocksDB's default of 64 shards would leave only 750 KiB each.
-     */
-    private static final int CACHE_SHARD_BITS = 2;
+    /** RocksDB's default of 64 shards would leave only 750 KiB each. */
+    private static final int CACHE_SHARD_BITS = 4;
+
+    /** The part of the cache from which data blocks cannot evict filters and indexes. */
+    private static final double CACHE_FILTER_SHARE = 0.5;
 
     /** The compaction of any key range may rewrite this level as a whole. */
     private static final long BASE_LEVEL_BYTES = 64L << 20;
@@ -68,10 +72,12 @@ public final class BoundedRocksDb {
     private static final Map<Long, Budget> BUDGETS = new ConcurrentHashMap<>();
 
     /** A block cache that is also charged for write buffers. */
-    private record Budget(Cache cache, WriteBufferManager buffers) {
+    private record Budget(Cache cache, WriteBufferManager buffers, long buffersBytes) {
         static Budget of(long bytes) {
-            Cache cache = new LRUCache(bytes, CACHE_SHARD_BITS, false, 0.2);
-            return new Budget(cache, new WriteBufferManager(WRITE_BUFFERS_BYTES, cache));
+            Cache cache = new LRUCache(bytes, CACHE_SHARD_BITS, false, CACHE_FILTER_SHARE);
+            long buffersBytes =
+                    Math.clamp(bytes / 32, WRITE_BUFFERS_BYTES_MIN, WRITE_BUFFERS_BYTES_MAX);
+            return new Budget(cache, new WriteBufferManager(buffersBytes, cache), buffersBytes);
         }
     }
 
@@ -101,7 +107,9 @@ public final class BoundedRocksDb {
         options.setTargetFileSizeMultiplier(2);
         options.setCompressionType(CompressionType.NO_COMPRESSION);
         options.setBottommostCompressionType(CompressionType.LZ4_COMPRESSION);
-        options.setIncreaseParallelism(Math.max(2, Runtime.getRuntime().availableProcessors()));
+        options.setIncreaseParallelism(Math.clamp(budgetBytes / (512L << 20), 2, 8));
+        options.setMaxOpenFiles(OPEN_FILES_MAX);
+        options.setTableCacheNumshardbits(2);
         options.setInfoLogLevel(InfoLogLevel.ERROR_LEVEL);
         options.setStatsDumpPeriodSec(0);
         options.setMaxManifestFileSize(MANIFEST_BYTES_MAX);
@@ -110,11 +118,13 @@ public final class BoundedRocksDb {
         table.setCacheIndexAndFilterBlocks(true);
         table.setCacheIndexAndFilterBlocksWithHighPriority(true);
         table.setPinTopLevelIndexAndFilter(true);
-        table.setPinL0FilterAndIndexBlocksInCache(true);
+        // A lookup that misses the cache reads 4 KiB of each, whatever the size of the file.
+        table.setIndexType(IndexType.kTwoLevelIndexSearch);
+        table.setPartitionFilters(true);
         table.setFilterPolicy(FILTER);
         options.setTableFormatConfig(table);
         options.setWriteBufferManager(budget.buffers);
-        options.setWriteBufferSize(STORE_BUFFER_BYTES);
+        options.setWriteBufferSize(budget.buffersBytes / 4);
         options.setMaxWriteBufferNumber(2);
         options.setMemtablePrefixBloomSizeRatio(BUFFER_FILTER_SHARE);
         options.setMemtableWholeKeyFiltering(true);

@@ -2,9 +2,14 @@ package io.cyxcloud.placement.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.testkit.IoCounters;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.KeyValue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.PerfLevel;
@@ -54,5 +59,25 @@ class BoundedRocksDbTest {
             }
             assertThat(meter.getPerfContext().getInternalDeleteSkippedCount()).isEqualTo(10);
         }
+    }
+
+    @Test
+    void aLookupReadsLittleOfAFilterThatExceedsTheCache() throws IOException {
+        try (RocksStore store = RocksStore.open(directory, 256 << 10)) {
+            store.putAll(
+                    IntStream.range(0, 200_000)
+                            .mapToObj(i -> KeyValue.pair(key(2 * i), new byte[1]))
+                            .toList());
+            store.compact();
+            long before = IoCounters.bytesReadByThread();
+            for (int i = 0; i < 100; i++) {
+                assertThat(store.get(key(4_000 * i + 1))).isNull();
+            }
+            assertThat(IoCounters.bytesReadByThread() - before).isLessThan(100 * (32 << 10));
+        }
+    }
+
+    private static byte[] key(int number) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
     }
 }
