@@ -224,6 +224,7 @@ public final class ServerCommand implements Callable<Integer> {
                     print("  secret key  " + root.secret());
                 });
         print("  credentials in " + machine.credentialsFile());
+        print("  budget      " + machine.memory());
         machine.diskProblems().forEach(problem -> print("Warning: " + problem));
     }
 

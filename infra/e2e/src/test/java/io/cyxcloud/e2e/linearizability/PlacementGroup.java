@@ -1,7 +1,7 @@
 package io.cyxcloud.e2e.linearizability;
 
 import io.cyxcloud.placement.server.PlacementService;
-import io.cyxcloud.runtime.config.sections.PlacementSection;
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.SeparateRoles;
@@ -32,7 +32,9 @@ final class PlacementGroup implements AutoCloseable {
     PlacementGroup(SeparateRoles cluster, Duration waitMax) {
         this.waitMax = waitMax;
         brokers = cluster.names(RoleKind.BROKER);
-        threadsEach = PlacementSection.threads(cluster.configuration(PeerRole.METADATA).load());
+        threadsEach =
+                ResourceBudget.ofProcess()
+                        .streamThreads(cluster.configuration(PeerRole.METADATA).load().metadata());
         admin =
                 Admin.create(
                         cluster.kafka()

@@ -34,7 +34,7 @@ class ServerDisksIT {
                 ServerCluster cluster = new ServerCluster(directory)) {
             Machine machine = cluster.found(DISK_COUNT, memory);
             TestServer server = machine.server();
-            assertThat(server.output()).contains("RS(2,2)");
+            assertThat(server.output()).contains("RS(2,2)", "of 1,024 MiB");
             checkHealthEndpoints(machine);
             checkSecondProcessIsRejected(server);
             cluster.startLoad();

@@ -3,7 +3,7 @@ package io.cyxcloud.e2e.support;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.runtime.config.sections.IngestSection;
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.MachineCluster;
 import java.io.IOException;
@@ -29,8 +29,9 @@ public final class GatewayMetricsProbe {
         // A sample would miss the memory that late shard writes and background work still hold.
         this.freeBytes =
                 (double)
-                        IngestSection.bytesInFlightMax(
-                                cluster.configuration(PeerRole.OPERATOR).load().ingest());
+                        ResourceBudget.ofProcess()
+                                .bytesInFlightMax(
+                                        cluster.configuration(PeerRole.OPERATOR).load().ingest());
     }
 
     /** Returns the number of InternalError responses so far, whether or not a client saw them. */

@@ -7,6 +7,7 @@ import io.cyxcloud.kafka.access.RoleAuthorizer;
 import io.cyxcloud.runtime.access.ClusterTls;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.MachineConfig;
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.BrokerSecurity;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
@@ -77,8 +78,8 @@ public final class BrokerServer implements AutoCloseable {
     /** Three replicas share a small heap, and every idle thread wakes three times a second. */
     private static final Map<String, String> REPLICA_FOOTPRINT =
             Map.ofEntries(
-                    Map.entry("num.network.threads", "1"),
-                    Map.entry("num.io.threads", "3"),
+                    Map.entry("num.network.threads", threads(1)),
+                    Map.entry("num.io.threads", threads(3)),
                     Map.entry("group.coordinator.threads", "1"),
                     Map.entry("log.cleaner.dedupe.buffer.size", "4194304"),
                     Map.entry("offsets.load.buffer.size", "1048576"),
@@ -256,6 +257,10 @@ public final class BrokerServer implements AutoCloseable {
         return properties;
     }
 
+    private static String threads(int onSmallMachine) {
+        return String.valueOf(onSmallMachine * ResourceBudget.ofProcess().scale());
+    }
+
     private static Properties common(int id, Path directory, int replicaCount) {
         String replicas = String.valueOf(replicaCount);
         String replicasInSyncMin = String.valueOf(replicaCount / 2 + 1);
@@ -324,9 +329,9 @@ public final class BrokerServer implements AutoCloseable {
                         Map.entry("socket.send.buffer.bytes", "-1"),
                         Map.entry("socket.receive.buffer.bytes", "-1"),
                         Map.entry("replica.socket.receive.buffer.bytes", "-1"),
-                        Map.entry("num.network.threads", "2"),
+                        Map.entry("num.network.threads", threads(2)),
                         // a request handler blocks while it syncs
-                        Map.entry("num.io.threads", "8"),
+                        Map.entry("num.io.threads", threads(8)),
                         Map.entry("num.recovery.threads.per.data.dir", "2"),
                         Map.entry("background.threads", "2"),
                         // the default cleaner buffer takes 128 MiB of the heap

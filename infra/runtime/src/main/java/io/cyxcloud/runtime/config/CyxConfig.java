@@ -233,14 +233,12 @@ public record CyxConfig(
                     @Default("1")
                     @Range(min = 0, max = 2)
                     int standbys,
-            @Doc("Kafka Streams threads; 0: half the number of cores, from 1 to 8")
+            @Doc("Kafka Streams threads; 0: from the resource budget")
                     @Default("0")
                     @Range(min = 0, max = 32)
                     int threads,
             @Doc(
-                            "off-heap memory for the state stores, at least 48MiB; 0: 1/32 of the"
-                                    + " machine's or container's memory, or 48MiB if the process also"
-                                    + " runs other roles")
+                            "off-heap memory for the state stores, at least 48MiB; 0: from the resource budget")
                     @Default("0")
                     ByteSize cache,
             @Doc(
@@ -485,7 +483,7 @@ public record CyxConfig(
                     Duration packEvery,
             @Doc(
                             "maximum bytes of request bodies buffered per process; writers wait"
-                                    + " beyond this limit; 0: 192MiB, or less with little direct memory")
+                                    + " beyond this limit; 0: from the resource budget")
                     @Default("0")
                     ByteSize bytesInFlightMax,
             @Doc("time within which an upload must be committed; at most 7d") @Default("1d")

@@ -18,6 +18,7 @@ import io.cyxcloud.placement.client.routing.HttpRoute;
 import io.cyxcloud.placement.client.routing.LocalFirstRoute;
 import io.cyxcloud.placement.query.LocalBrokers;
 import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.config.sections.KeySection;
 import io.cyxcloud.runtime.config.sections.SchemaSection;
 import io.cyxcloud.runtime.config.sections.TlsSection;
@@ -51,7 +52,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ProcessContext implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessContext.class);
-    private static final int NET_THREADS = 2;
     private static final Duration METADATA_DEADLINE = Duration.ofSeconds(10);
 
     private final CyxConfig config;
@@ -238,7 +238,10 @@ public final class ProcessContext implements AutoCloseable {
 
     public synchronized NetThreads netThreads() {
         if (netThreads == null) {
-            netThreads = opened.add(new NetThreads(NET_THREADS, "shard-net"));
+            netThreads =
+                    opened.add(
+                            new NetThreads(
+                                    ResourceBudget.ofProcess().shardEventLoops(), "shard-net"));
         }
         return netThreads;
     }

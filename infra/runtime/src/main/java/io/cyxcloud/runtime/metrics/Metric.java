@@ -138,6 +138,10 @@ public enum Metric {
     RELAY_CONNECTIONS(Type.GAUGE, "", "Open relayed connections to disks"),
     RELAY_FORWARDED_BYTES(Type.COUNTER, "direction", "Bytes forwarded, by direction"),
     RELAY_REJECTED(Type.COUNTER, "reason", "Connections that the relay rejected, by reason"),
+    MEMORY_BUDGET_BYTES(
+            Type.GAUGE,
+            "",
+            "Memory that the process plans to use at most: heap, buffers, caches and the JVM"),
     KAFKA_PRODUCER_RECORDS_RATE(Type.GAUGE, "", "Records sent per second by all producers"),
     KAFKA_PRODUCER_ERRORS_RATE(Type.GAUGE, "", "Record sends that failed, per second"),
     KAFKA_PRODUCER_LATENCY_SECONDS(

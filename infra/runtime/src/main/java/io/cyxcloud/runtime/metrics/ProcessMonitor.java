@@ -3,6 +3,7 @@ package io.cyxcloud.runtime.metrics;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.net.BindException;
@@ -62,6 +63,11 @@ public final class ProcessMonitor implements AutoCloseable {
                             .formatted(config.host(), config.port(), e.getMessage()),
                     e);
         }
+    }
+
+    /** Exports the total of the process's budget. */
+    public void export(ResourceBudget.Memory memory) {
+        meters.group().gauge(Metric.MEMORY_BUDGET_BYTES, memory::totalBytes);
     }
 
     public ProcessMeters meters() {

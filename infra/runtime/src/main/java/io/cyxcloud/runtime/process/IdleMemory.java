@@ -8,7 +8,8 @@ import java.time.Duration;
 /**
  * Returns unused heap to the operating system when the process becomes idle. The serial collector
  * shrinks the heap only in a full collection, which an idle process never needs. One runs after
- * each busy period; it pauses the process for a few tenths of a second. Has a thread of its own.
+ * each busy period; it pauses the process for a few tenths of a second. G1 runs a concurrent cycle
+ * instead. Has a thread of its own.
  */
 public final class IdleMemory implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(5);

@@ -25,6 +25,7 @@ import io.cyxcloud.machine.peer.PeerService;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.config.sections.SchemaSection;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
@@ -171,6 +172,7 @@ public final class Machine implements AutoCloseable {
         var _ = parts.<AutoCloseable>add(this::stopRoles);
         ProcessMonitor monitor =
                 logUsers.add(ProcessMonitor.serve(shared.metrics(), "server", METRICS_PORT));
+        monitor.export(memory());
         warnings = monitor.healthChecks()::warnings;
         stopOnNewLog();
         monitor.healthChecks().expect(RoleKind.GATEWAY.command());
@@ -251,6 +253,12 @@ public final class Machine implements AutoCloseable {
     /** Durably records that the log of {@link #startEmptyLog} is complete. */
     public void finishRecovery() throws IOException {
         Recovery.finish(files.disks().healthy());
+    }
+
+    public ResourceBudget.Memory memory() {
+        ResourceBudget budget = ResourceBudget.ofProcess();
+        return budget.memory(
+                budget.metadataCacheBytes(config.metadata()), files.disks().directories().size());
     }
 
     public RunDirectory runDirectory() {

@@ -310,7 +310,8 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                         .filter(retirement -> id.equals(retirement.successor()))
                         .findFirst()
                         .map(old -> "%s is replacing %s".formatted(id, old.id())));
-        return DiskRole.startOnLabelledDisk(plan.disk(disk), context, disk.shards());
+        return DiskRole.startOnLabelledDisk(
+                plan.disk(disk), context, disk.shards(), disks.directories().size());
     }
 
     /** The scheme follows the cluster map, so earlier objects would get less redundancy. */

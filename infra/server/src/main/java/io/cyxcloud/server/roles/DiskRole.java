@@ -7,6 +7,7 @@ import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.machine.core.DiskName;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.MachineConfig;
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.config.sections.TlsSection;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
@@ -38,14 +39,20 @@ import java.util.Optional;
 public final class DiskRole {
     private DiskRole() {}
 
-    /** Starts the node of a server's disk, whose label vouches for the directory. */
+    /**
+     * Starts the node of a server's disk, whose label vouches for the directory.
+     *
+     * @param diskCount the number of disks that share the process's budget
+     */
     public static AutoCloseable startOnLabelledDisk(
-            CyxConfig config, ProcessContext context, Path directory) throws Exception {
+            CyxConfig config, ProcessContext context, Path directory, int diskCount)
+            throws Exception {
         String id = config.disk().id();
         DataFormat.DISK.restore(directory);
         NodeIdentity.repair(directory, new DiskId(id));
         DataFormat.DISK.require(directory);
-        return new StartAttempts(id, () -> start(config, context, List.of(directory), true))
+        return new StartAttempts(
+                        id, () -> start(config, context, List.of(directory), diskCount, true))
                 .run(context.startup());
     }
 
@@ -61,7 +68,7 @@ public final class DiskRole {
         CloseableStack parts = new CloseableStack();
         try {
             parts.add(LogGuard.admit(context, directories));
-            parts.add(start(config, context, directories, false));
+            parts.add(start(config, context, directories, directories.size(), false));
             return parts;
         } catch (IOException | InterruptedException | RuntimeException e) {
             parts.close();
@@ -70,10 +77,15 @@ public final class DiskRole {
     }
 
     private static AutoCloseable start(
-            CyxConfig config, ProcessContext context, List<Path> directories, boolean isLabelled)
+            CyxConfig config,
+            ProcessContext context,
+            List<Path> directories,
+            int diskCount,
+            boolean isLabelled)
             throws IOException, InterruptedException {
         CyxConfig.Disk node = config.disk();
         MachineConfig machine = config.machine();
+        ResourceBudget budget = ResourceBudget.ofProcess();
         StorageNodeConfig nodeConfig =
                 new StorageNodeConfig(
                         new DiskId(node.id()),
@@ -93,10 +105,12 @@ public final class DiskRole {
                                         DiskMaintenanceConfig.of(
                                                 node.scrubPeriod(),
                                                 config.cluster().detection().diskProbePeriod()))
-                                .withFreeBytesMin(node.freeMin().bytes()),
+                                .withFreeBytesMin(node.freeMin().bytes())
+                                .withIndexCacheBytes(budget.indexCacheBytes(diskCount)),
                         (context.hasManyRoles()
                                         ? StorageNodeLimits.forSharedProcess()
                                         : StorageNodeLimits.standard())
+                                .scaledBy(budget.scale())
                                 .withHeartbeatPeriod(
                                         config.cluster().detection().heartbeatPeriod()));
         CloseableStack parts = new CloseableStack();

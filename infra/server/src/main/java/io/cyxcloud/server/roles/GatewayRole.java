@@ -23,8 +23,8 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.client.IdentityClient;
 import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.config.sections.ConsoleSection;
-import io.cyxcloud.runtime.config.sections.IngestSection;
 import io.cyxcloud.runtime.config.sections.KeySection;
 import io.cyxcloud.runtime.config.sections.RegionSection;
 import io.cyxcloud.runtime.config.sections.TlsSection;
@@ -393,6 +393,7 @@ final class GatewayRole {
                         config.gateway().port(),
                         Credential.root(
                                 root.accessKey(), root.secret(), RootCredentials.OWNER_ID, "root"));
+        ResourceBudget budget = ResourceBudget.ofProcess();
         return new GatewayConfig(
                 defaults.host(),
                 defaults.port(),
@@ -404,8 +405,9 @@ final class GatewayRole {
                 ownership(config.gateway().ownership()),
                 config.ingest().inlineSizeMax().toInt(),
                 defaults.headerBytesMax(),
-                defaults.connectionsMax(),
-                defaults.requestsInFlightMax(),
+                budget.gatewayEventLoops(),
+                budget.scale() * defaults.connectionsMax(),
+                budget.scale() * defaults.requestsInFlightMax(),
                 config.gateway().requestsPerSecondMax(),
                 config.gateway().requestsPerKeyMax(),
                 defaults.headerTimeoutMs(),
@@ -485,9 +487,9 @@ final class GatewayRole {
             return new IngestConfig(
                     chunkSizing(config),
                     config.inlineSizeMax().toInt(),
-                    IngestSection.bytesInFlightMax(config),
+                    ResourceBudget.ofProcess().bytesInFlightMax(config),
                     config.stripesInFlightMax(),
-                    Runtime.getRuntime().availableProcessors(),
+                    ResourceBudget.ofProcess().cores(),
                     defaults.admissionTimeoutMs(),
                     defaults.hedgeDelayMinMs(),
                     defaults.hedgeDelayMaxMs(),

@@ -1,6 +1,5 @@
 package io.cyxcloud.server.roles;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.cyxcloud.admin.quarantine.QuarantineScanner;
 import io.cyxcloud.backup.archive.ArchiveReaders;
 import io.cyxcloud.backup.archive.FileArchive;
@@ -21,6 +20,7 @@ import io.cyxcloud.placement.server.PlacementConfig;
 import io.cyxcloud.placement.server.PlacementRules;
 import io.cyxcloud.placement.server.PlacementService;
 import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.config.sections.PlacementSection;
 import io.cyxcloud.runtime.config.sections.RegionSection;
 import io.cyxcloud.runtime.config.sections.TlsSection;
@@ -32,40 +32,12 @@ import io.cyxcloud.runtime.log.RetentionBackstop;
 import io.cyxcloud.server.metrics.CheckpointMeters;
 import io.cyxcloud.server.metrics.PlacementMeters;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Optional;
 
 /** Starts a metadata (placement) instance. */
 final class PlacementRole {
-
-    /**
-     * The default cache takes 1/32 of memory. The rest is for the heap, the page cache and other
-     * processes.
-     */
-    private static final int CACHE_MEMORY_DIVISOR = 32;
-
     private PlacementRole() {}
-
-    /** Returns the configured cache size, or a fraction of memory if it is 0. */
-    static long cacheBytes(CyxConfig config, long memoryBytes) {
-        long bytes = config.metadata().cache().bytes();
-        if (bytes == 0) {
-            return Math.max(PlacementConfig.CACHE_BYTES_MIN, memoryBytes / CACHE_MEMORY_DIVISOR);
-        }
-        if (bytes < PlacementConfig.CACHE_BYTES_MIN) {
-            throw new OperatorException(
-                    "metadata.cache: expected 0, or %dMiB or more"
-                            .formatted(PlacementConfig.CACHE_BYTES_MIN >> 20));
-        }
-        return bytes;
-    }
-
-    /** Returns the machine's memory, or the container's limit. */
-    private static long memoryBytes() {
-        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
-                .getTotalMemorySize();
-    }
 
     private static PlacementRules rules(CyxConfig config) {
         MembershipLimits membership =
@@ -89,7 +61,7 @@ final class PlacementRole {
                     config.machine().rack(),
                     config.metadata().sessionTimeout(),
                     config.kafka().replicationFactor(),
-                    PlacementSection.threads(config),
+                    ResourceBudget.ofProcess().streamThreads(config.metadata()),
                     standbyFirst);
         } catch (IllegalArgumentException e) {
             throw new OperatorException("metadata: " + e.getMessage(), e);
@@ -146,7 +118,7 @@ final class PlacementRole {
                 new PlacementConfig(
                         name,
                         config.machine().metadataDir(),
-                        cacheBytes(config, context.hasManyRoles() ? 0 : memoryBytes()),
+                        ResourceBudget.ofProcess().metadataCacheBytes(config.metadata()),
                         config.log().retention(),
                         endpoint,
                         config.net().listenAddress(),

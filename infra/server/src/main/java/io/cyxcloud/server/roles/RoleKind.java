@@ -3,6 +3,7 @@ package io.cyxcloud.server.roles;
 import io.cyxcloud.kafka.broker.BrokerServer;
 import io.cyxcloud.kafka.recovery.ReplicaFiles;
 import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.log.BrokerLink;
@@ -77,6 +78,13 @@ public enum RoleKind {
         try {
             ProcessMonitor monitor =
                     parts.add(ProcessMonitor.serve(config.metrics(), command(), metricsPort()));
+            ResourceBudget budget = ResourceBudget.ofProcess();
+            ResourceBudget.Memory memory =
+                    budget.memory(
+                            this == METADATA ? budget.metadataCacheBytes(config.metadata()) : 0,
+                            this == DISK ? config.diskDirs().size() : 0);
+            log.info("budget: {}", memory);
+            monitor.export(memory);
             monitor.healthChecks().expect(name(config));
             if (this == RELAY) {
                 parts.add(RelayRole.start(config, monitor));

@@ -22,8 +22,8 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.config.sections.ConsoleSection;
-import io.cyxcloud.runtime.config.sections.IngestSection;
 import io.cyxcloud.runtime.config.sections.TlsSection;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
@@ -150,7 +150,7 @@ final class WorkerRole {
         CyxConfig.Ingest ingest = config.ingest();
         Regions regions = GatewayRole.regions(config);
         StorageClasses classes = GatewayRole.classes(config);
-        int packBytes = PackerConfig.packBytes(IngestSection.bytesInFlightMax(ingest));
+        int packBytes = PackerConfig.packBytes(ResourceBudget.ofProcess().bytesInFlightMax(ingest));
         try {
             return new PackerConfig(
                     ingest.packAfter(),

@@ -19,11 +19,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The gateway's HTTP server. Runs one event loop per processor, up to eight. Thread-safe. */
+/** The gateway's HTTP server. Thread-safe. */
 public final class S3Server implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(S3Server.class);
-
-    private static final int EVENT_LOOPS_MAX = 8;
 
     private final Vertx vertx;
     private final GatewayConfig config;
@@ -57,7 +55,7 @@ public final class S3Server implements AutoCloseable {
         String host = config.host();
         int port = config.port();
         GatewayConfig.Tls tls = config.tls();
-        int eventLoops = Math.min(EVENT_LOOPS_MAX, Runtime.getRuntime().availableProcessors());
+        int eventLoops = config.eventLoops();
         Vertx vertx =
                 Vertx.vertx(
                         new VertxOptions()

@@ -6,9 +6,6 @@ import io.cyxcloud.runtime.error.OperatorException;
 
 /** Validates the {@code metadata} and {@code history} configuration sections. */
 public final class PlacementSection {
-    /** One thread for each object and chunk partition of a default cluster. */
-    private static final int DEFAULT_THREADS_MAX = 8;
-
     private PlacementSection() {}
 
     /**
@@ -28,17 +25,5 @@ public final class PlacementSection {
             throw new OperatorException(
                     "history.window or metadata.unplacedRetention: " + e.getMessage(), e);
         }
-    }
-
-    /**
-     * Returns the number of stream threads. Each thread fetches and commits on its own, so threads
-     * that cannot run in parallel only multiply requests and syncs.
-     */
-    public static int threads(CyxConfig config) {
-        int configured = config.metadata().threads();
-        return configured > 0
-                ? configured
-                : Math.clamp(
-                        Runtime.getRuntime().availableProcessors() / 2, 1, DEFAULT_THREADS_MAX);
     }
 }
