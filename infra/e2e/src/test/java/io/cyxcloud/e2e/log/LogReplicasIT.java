@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import io.cyxcloud.events.log.RecordCursor;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.backup.restore.LogWriter;
+import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.admin.status.LogRedundancyReader;
 import io.cyxcloud.admin.status.core.LogRedundancy;
 import io.cyxcloud.events.value.TlsFiles;
@@ -73,6 +79,7 @@ class LogReplicasIT {
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(10);
 
     private static final String TOPIC = "numbers";
+    private static final long HIGH_OFFSET = 10_000_000_000L;
 
     private final AtomicReference<Roster> roster = new AtomicReference<>();
     private final Map<Integer, LogMachine> machines = new TreeMap<>();
@@ -110,6 +117,8 @@ class LogReplicasIT {
         start(2, true, "b", "c", "d", "e");
         String onThreeDisks = "3 of 3 replicas in sync on %s";
         awaitLog("resumed with more disks", onThreeDisks.formatted("m2-d1, m2-d2, m2-d3"));
+
+        startAtHighOffset();
 
         failWrite(directory.resolve("c/log/m2-d2"), "m2-d2");
         awaitLog("an I/O error", onThreeDisks.formatted("m2-d1, m2-d2, m2-d3"));
@@ -177,6 +186,25 @@ class LogReplicasIT {
         writing = false;
         assertThat(writer.join(WAIT_MAX)).isTrue();
         assertThat(readAll()).isEqualTo(IntStream.range(0, acknowledged.get()).boxed().toList());
+        try (RecordCursor log = RecordCursor.committed(BrokerLink.access(kafka()), WAIT_MAX)) {
+            assertThat(log.open(new TopicPartition(Topics.AUDIT.name(), 0))).isEqualTo(HIGH_OFFSET);
+        }
+    }
+
+    /** The replicas must then survive every later step with this partition. */
+    private void startAtHighOffset() throws Exception {
+        KafkaAccess access = BrokerLink.access(kafka());
+        List<String> progress = new ArrayList<>();
+        try (Admin admin = Admin.create(access.with(Map.of()));
+                LogWriter writer = new LogWriter(access, admin, progress::add)) {
+            writer.startAt(Map.of(new TopicPartition(Topics.AUDIT.name(), 0), HIGH_OFFSET));
+            writer.finish();
+            var used = Map.of(new TopicPartition(TOPIC, 0), RecordsToDelete.beforeOffset(-HIGH_OFFSET));
+            assertThatThrownBy(() -> admin.deleteRecords(used).all().get())
+                    .hasCauseInstanceOf(OffsetOutOfRangeException.class);
+        }
+        assertThat(progress).contains("padded 1 of 1 offsets before the checkpoint");
+        step("skipped offsets");
     }
 
     private static MachineEntry entry(int number) throws IOException {

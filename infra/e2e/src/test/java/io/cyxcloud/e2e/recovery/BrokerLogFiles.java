@@ -2,6 +2,11 @@ package io.cyxcloud.e2e.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.SimpleRecord;
+import io.cyxcloud.events.codec.RecordMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -65,6 +70,19 @@ final class BrokerLogFiles {
             sizes.put(segment, starts.getLast());
         }
         truncate(sizes);
+    }
+
+    /** Continues each partition of these topics with a padding record at a later offset. */
+    void continueAt(long offset, String... topics) throws IOException {
+        for (Path segment : sizes(topics).keySet()) {
+            String topic = segment.resolveSibling("").getFileName().toString().replaceAll("-\\d+$", "");
+            String epoch = Files.readAllLines(segment.resolveSibling("leader-epoch-checkpoint")).getLast().split(" ", -1)[0];
+            byte[] empty = {};
+            var padding = new SimpleRecord(System.currentTimeMillis(), empty, empty, RecordMarker.of(topic, empty).toArray());
+            var batch = MemoryRecords.withRecords(offset, Compression.NONE, Integer.parseInt(epoch), padding);
+            Files.write(segment.resolveSibling("%020d.log".formatted(offset)), Utils.toArray(batch.buffer()));
+        }
+        var _ = Files.deleteIfExists(directory.resolve(".kafka_cleanshutdown"));
     }
 
     private static Path lastSegment(Path partition) throws IOException {

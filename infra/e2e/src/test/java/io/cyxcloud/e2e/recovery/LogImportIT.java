@@ -51,7 +51,7 @@ class LogImportIT {
     private static final LogId LOG = new LogId(6, "old");
 
     /** The truncated offsets of each partition. */
-    private static final long START = 750_000;
+    private static final long START = 10_000_000_000L;
 
     @TempDir private Path directory;
     private TestBroker broker;
@@ -85,7 +85,10 @@ class LogImportIT {
                         List.of(new StateRow(bytes("row"), bytes("value"))),
                         Map.of("cyx-reader", Map.of(events, List.of(8L, -1L))));
 
-        assertThat(restore(root()).recoveryPointMs()).isEqualTo(2);
+        List<String> progress = new ArrayList<>();
+        assertThat(restore(root(), progress::add).recoveryPointMs()).isEqualTo(2);
+        // One record for each partition of the commands, and seven for two of the events.
+        assertThat(progress).contains("padded 18 of 18 offsets before the checkpoint");
 
         List<LoggedRecord> restored = new ArrayList<>();
         IntStream.range(0, 4).forEach(p -> restored.addAll(read(Topics.OBJECT_COMMANDS.name(), p)));

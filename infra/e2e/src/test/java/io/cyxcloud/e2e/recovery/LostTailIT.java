@@ -232,8 +232,9 @@ class LostTailIT {
 
     @Test
     @Order(6)
-    void aTruncatedLogIsReconciledFromItsCheckpoint() throws Exception {
+    void anOldTruncatedLogIsReconciledFromItsCheckpoint() throws Exception {
         cluster.close();
+        files.continueAt(10_000_000_000L, "cyx.object-commands", "cyx.object-events", "cyx.stream-events", "cyx.placements", "cyx.shard-events");
         startCluster(true);
         run(0, "log", "checkpoint", "--truncate");
         try (TestBucketClient objects = objects()) {
@@ -260,7 +261,7 @@ class LostTailIT {
 
         assertThat(run(1, "recover", "--yes"))
                 .contains("the backup has records that cyx.object-commands");
-        assertThat(reconcile("--accept-loss")).contains("continuing from checkpoint ");
+        assertThat(reconcile("--accept-loss")).contains("continuing from checkpoint ").containsPattern("padded \\d{1,3} of \\d{1,3} offsets");
         assertAllHave(OTHER_BYTES);
         run(0, "log", "checkpoint");
         // A replay completes all garbage collection that is due, which the cluster does in steps.

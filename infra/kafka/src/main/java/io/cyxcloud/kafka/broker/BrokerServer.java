@@ -138,6 +138,7 @@ public final class BrokerServer implements AutoCloseable {
         RequestHistograms.register();
         KafkaRaftServer server =
                 new KafkaRaftServer(KafkaConfig.fromProps(properties, false), Time.SYSTEM);
+        ExtendedBroker.install(server);
         server.startup();
         try {
             files.resolveStrayPartitions(topicIds);

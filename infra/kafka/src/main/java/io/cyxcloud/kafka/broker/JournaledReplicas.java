@@ -1,5 +1,11 @@
 package io.cyxcloud.kafka.broker;
 
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
+import org.jspecify.annotations.Nullable;
+import scala.jdk.javaapi.CollectionConverters;
+import scala.runtime.BoxedUnit;
+import scala.Function1;
+import java.util.HashMap;
 import io.cyxcloud.events.log.KafkaFields;
 import java.io.IOException;
 import java.util.Collection;
@@ -30,14 +36,15 @@ import scala.Tuple2;
 /**
  * Gives every partition of a broker a {@link JournaledLog}. Kafka 4.2.2 has no factory for logs, so
  * this replaces its replica manager before the first use. A log that it missed would only be
- * slower, because Kafka would sync each append itself. Thread-safe.
+ * slower, because Kafka would sync each append itself, as it does without a journal. It also
+ * handles requests for an {@link OffsetSkip}. Thread-safe.
  */
 final class JournaledReplicas extends ReplicaManager {
-    private final Journal journal;
+    private final @Nullable Journal journal;
 
     /** Takes over the parts of the manager that a starting broker has just created. */
     @SuppressWarnings("unchecked") // the field's declared type
-    JournaledReplicas(kafka.server.BrokerServer broker, ReplicaManager unused, Journal journal) {
+    JournaledReplicas(kafka.server.BrokerServer broker, ReplicaManager unused, @Nullable Journal journal) {
         Map<TopicPartition, UnifiedLog> logs = logsOf(unused.logManager());
         unused.removeMetrics();
         super(
@@ -94,16 +101,25 @@ final class JournaledReplicas extends ReplicaManager {
     public Option<Tuple2<Partition, Object>> getOrCreatePartition(
             TopicPartition name, TopicsDelta delta, Uuid topicId) {
         Option<Tuple2<Partition, Object>> found = super.getOrCreatePartition(name, delta, topicId);
-        if (found.isDefined() && found.get()._1().log().isEmpty()) {
+        if (journal != null && found.isDefined() && found.get()._1().log().isEmpty()) {
             UnifiedLog log =
                     logManager()
                             .getOrCreateLog(
                                     name, true, false, Optional.of(topicId), Option.empty());
             if (!(log instanceof JournaledLog)) {
-                logsOf(logManager()).put(name, journaled(log));
+                logsOf(logManager()).put(name, journaled(log, journal));
             }
         }
         return found;
+    }
+
+    @Override
+    public void deleteRecords(long timeoutMs, scala.collection.Map<TopicPartition, Object> requested,
+            Function1<scala.collection.Map<TopicPartition, DeleteRecordsPartitionResult>, BoxedUnit> respond,
+            boolean allowsInternal) {
+        Map<TopicPartition, Object> offsets = new HashMap<>(CollectionConverters.asJava(requested));
+        offsets.replaceAll((name, offset) -> OffsetSkip.apply(this, name, (Long) offset));
+        super.deleteRecords(timeoutMs, CollectionConverters.asScala(offsets), respond, allowsInternal);
     }
 
     @Override
@@ -111,7 +127,7 @@ final class JournaledReplicas extends ReplicaManager {
         return ReplicaManager.class.getName();
     }
 
-    private JournaledLog journaled(UnifiedLog log) {
+    private JournaledLog journaled(UnifiedLog log, Journal journal) {
         int checkMs = logManager().producerIdExpirationCheckIntervalMs();
         TopicPartition name = log.topicPartition();
         try {

@@ -111,7 +111,7 @@ public final class ReplicaServer {
                                 config.quorumConfig().bootstrapServers()),
                         this::faultHandler,
                         sockets);
-        this.broker = new JournaledBroker();
+        this.broker = new ExtendedBroker(shared, () -> journal);
         this.controller =
                 new ControllerServer(shared, KafkaRaftServer.configSchema(), directories._2()) {
                     @Override
@@ -355,29 +355,6 @@ public final class ReplicaServer {
             owner.failed(name + ": " + message + (cause == null ? "" : " (" + cause + ")"));
             return logging.handleFault(message, cause);
         };
-    }
-
-    private final class JournaledBroker extends kafka.server.BrokerServer {
-        private volatile @Nullable ReplicaManager replacement;
-
-        JournaledBroker() {
-            super(shared);
-        }
-
-        @Override
-        public String loggerName() {
-            return kafka.server.BrokerServer.class.getName();
-        }
-
-        /** The first call that finds a manager comes from the starting thread. */
-        @Override
-        public ReplicaManager replicaManager() {
-            ReplicaManager created = super.replicaManager();
-            if (replacement == null && created != null && journal != null) {
-                replacement = new JournaledReplicas(this, created, journal);
-            }
-            return replacement != null ? replacement : super.replicaManager();
-        }
     }
 
     private final class Publisher implements MetadataPublisher {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.kafka.broker.CommitMarks;
 import io.cyxcloud.kafka.broker.MetadataLog;
 import io.cyxcloud.kafka.recovery.ReplicaRecovery.IncompleteException;
@@ -90,6 +91,36 @@ class ReplicaRecoveryTest {
             CheckpointTable.write(epochs, trimmed);
             files.restoreEpochs();
             assertThat(CheckpointTable.read(epochs)).as("a separate broker").isEqualTo(complete);
+        }
+    }
+
+    /** The leader has no segment or the new one, and a follower may have both. */
+    @Test
+    void aCrashWhileAnEmptyPartitionSkipsOffsetsIsNoLoss() throws IOException {
+        long high = 10_000_000_000L;
+        for (List<List<Long>> bases :
+                List.of(List.of(List.<Long>of(), List.of(0L), List.of(0L)),
+                        List.of(List.of(high), List.of(0L), List.of(0L)),
+                        List.of(List.of(high), List.of(0L, high), List.of(0L)),
+                        List.of(List.of(high), List.of(0L, high), List.of(0L, high)))) {
+            for (int first = 0; first < 3; first++) {
+                create(false);
+                for (int i = 0; i < 3; i++) {
+                    Path partition = replicas.get(i).files().directory(PLAIN);
+                    DirectoryTree.delete(partition);
+                    replicas.get(i).write(PLAIN, List.of(), 1);
+                    for (long base : bases.get(i)) {
+                        Files.createFile(PartitionScan.file(partition, base, ".log"));
+                    }
+                }
+                Collections.rotate(replicas, first);
+                for (TestReplica replica : replicas) {
+                    recover(replica, replicas);
+                    PartitionScan scan = replica.files().scanner().open(PLAIN).readFrom(0);
+                    assertThat(scan.damage()).isEmpty();
+                    assertThat(scan.copy().end()).isEqualTo(bases.getFirst().isEmpty() ? 0 : high);
+                }
+            }
         }
     }
 

@@ -25,6 +25,9 @@ public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
                     case "org.apache.kafka.storage.internals.log.LogLoader" ->
                             String.valueOf(event.getFormattedMessage())
                                     .contains("Could not find offset index file");
+                    // An external Kafka cannot skip offsets, so a restore pads them.
+                    case "org.apache.kafka.clients.admin.internals.DeleteRecordsHandler" ->
+                            String.valueOf(event.getFormattedMessage()).contains("OFFSET_OUT_OF_RANGE");
                     default -> false;
                 };
         return expected ? FilterReply.DENY : FilterReply.NEUTRAL;

@@ -1,5 +1,7 @@
 package io.cyxcloud.backup.restore;
 
+import org.apache.kafka.common.errors.RetriableException;
+import java.util.HashMap;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.runtime.log.AdminFutures;
 import java.time.Duration;
@@ -24,22 +26,27 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Moves the beginning of empty partitions to given offsets. Kafka cannot set an offset, so this
- * appends padding records and deletes them again. The work is proportional to the offsets, and is
- * spread over one producer per core. Blocking.
+ * Moves the beginning of empty partitions to given offsets. Our brokers skip all but the last offset
+ * before it. Other brokers cannot set an offset, so this appends a padding record for each and
+ * deletes them again, with one producer per core. Blocking.
  */
 final class Padding {
     /** The offsets between two deletions. They take about 100 MB on a broker. */
     private static final long ROUND_OFFSETS = 20_000_000;
+
+    /** Fewer offsets take two batches of padding, which need fewer syncs than a skip. */
+    private static final long SKIPPED_OFFSETS_MIN = 10_000;
 
     private static final int PRODUCERS_MAX = 8;
     private static final long REPORT_SECONDS = 5;
 
     private final KafkaAccess kafka;
     private final Admin admin;
+    private final Map<TopicPartition, Long> skipped;
     private final AtomicLong doneCount = new AtomicLong();
 
-    private Padding(KafkaAccess kafka, Admin admin) {
+    private Padding(KafkaAccess kafka, Admin admin, Map<TopicPartition, Long> skipped) {
+        this.skipped = skipped;
         this.kafka = kafka;
         this.admin = admin;
     }
@@ -55,13 +62,14 @@ final class Padding {
             Map<TopicPartition, Long> offsets,
             Consumer<String> progress)
             throws InterruptedException {
-        Padding padding = new Padding(kafka, admin);
+        Map<TopicPartition, Long> skipped = skip(admin, offsets);
+Padding padding = new Padding(kafka, admin, skipped);
         Queue<Map.Entry<TopicPartition, Long>> longestFirst =
                 offsets.entrySet().stream()
                         .filter(entry -> entry.getValue() > 0)
                         .sorted(Map.Entry.<TopicPartition, Long>comparingByValue().reversed())
                         .collect(Collectors.toCollection(ConcurrentLinkedQueue::new));
-        long total = longestFirst.stream().mapToLong(Map.Entry::getValue).sum();
+        long total = longestFirst.stream().mapToLong(one -> one.getValue() - skipped.getOrDefault(one.getKey(), 0L)).sum();
         int count =
                 Math.min(
                         longestFirst.size(),
@@ -93,12 +101,38 @@ final class Padding {
         }
     }
 
+    /**
+     * Asks the brokers to skip, by deleting before a negated offset, and returns the new ends. The
+     * padding record that remains makes the skip durable on the followers.
+     */
+    private static Map<TopicPartition, Long> skip(Admin admin, Map<TopicPartition, Long> offsets)
+            throws InterruptedException {
+        Map<TopicPartition, RecordsToDelete> requests = new HashMap<>();
+        offsets.forEach((partition, offset) -> {
+            if (offset > SKIPPED_OFFSETS_MIN) {
+                requests.put(partition, RecordsToDelete.beforeOffset(-(offset - 1)));
+            }
+        });
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        for (var result : admin.deleteRecords(requests).lowWatermarks().entrySet()) {
+            try {
+                ends.put(result.getKey(), result.getValue().get().lowWatermark());
+            } catch (ExecutionException e) {
+                // Any other error is the rejection by a broker that cannot skip.
+                if (e.getCause() instanceof RetriableException cause) {
+                    throw LogWriter.writeFailed(result.getKey(), cause);
+                }
+            }
+        }
+        return ends;
+    }
+
     private boolean work(Queue<Map.Entry<TopicPartition, Long>> partitions)
             throws InterruptedException {
         KafkaProducer<byte[], byte[]> producer = LogWriter.producer(kafka);
         try {
             for (var next = partitions.poll(); next != null; next = partitions.poll()) {
-                for (long at = 0; at < next.getValue(); at += ROUND_OFFSETS) {
+                for (long at = skipped.getOrDefault(next.getKey(), 0L); at < next.getValue(); at += ROUND_OFFSETS) {
                     long end = Math.min(next.getValue(), at + ROUND_OFFSETS);
                     append(producer, next.getKey(), at, end);
                     var before = Map.of(next.getKey(), RecordsToDelete.beforeOffset(end));
