@@ -1,7 +1,7 @@
 package io.cyxcloud.events.identity;
 
 /**
- * An access key of a user. Its secret and its policy are stored only in the event that created it.
+ * An access key of a user, without its secret and its policy.
  *
  * @param expiresMs the time from which the key is rejected, Unix ms; 0 for never
  * @param restricted whether the key has its own policy

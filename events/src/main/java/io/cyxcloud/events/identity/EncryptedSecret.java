@@ -11,4 +11,9 @@ import io.cyxcloud.events.value.WrappedKey;
  * @param ciphertext the encrypted secret and a 16-byte tag; the associated data identifies the
  *     access key
  */
-public record EncryptedSecret(WrappedKey key, Bytes ciphertext) {}
+public record EncryptedSecret(WrappedKey key, Bytes ciphertext) {
+    /** Returns the secret with its data key wrapped anew, or unchanged if that is another key. */
+    public EncryptedSecret rewrapped(WrappedKey dataKey) {
+        return key.noncePrefix().equals(dataKey.noncePrefix()) ? new EncryptedSecret(dataKey, ciphertext) : this;
+    }
+}

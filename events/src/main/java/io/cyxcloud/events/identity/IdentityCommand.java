@@ -31,17 +31,6 @@ public sealed interface IdentityCommand {
     }
 
     /**
-     * Sets the size of {@code cyx.identity-events} above which only removals are accepted. It has
-     * no event, and its reply is an {@code EntityDone} for a user without a name.
-     */
-    record SetEventLimit(CommandId commandId, long sizeBytesMax) implements IdentityCommand {
-        @Override
-        public String subject() {
-            return "limit";
-        }
-    }
-
-    /**
      * Creates a user under an unused name.
      *
      * @param ownerId the user's id, and the owner id of a tenant's account: 64 random hex digits,

@@ -15,15 +15,15 @@ public final class IdentityLimits {
 
     /**
      * Maximum access keys per cluster. One response of 16 MiB lists them all, at up to 150 bytes
-     * each. A gateway keeps them in memory, with policies that the log's size limit bounds.
+     * each. A gateway keeps them in memory.
      */
     public static final int KEYS_MAX = 50_000;
 
     /** MinIO allows 4,096, and a translation can be ten times as long. */
     public static final int KEY_POLICY_CHARS_MAX = 40_960;
 
-    /** The initial limit of {@code cyx.identity-events}: about 260,000 changes. */
-    public static final long EVENTS_BYTES_MAX = 256L << 20;
+    /** Maximum total length of all keys' policies, which a gateway keeps in memory. */
+    public static final long KEY_POLICIES_CHARS_MAX = 128L << 20;
 
     public static final int NAME_CHARS_MAX = 64;
     public static final int DISPLAY_NAME_CHARS_MAX = 128;

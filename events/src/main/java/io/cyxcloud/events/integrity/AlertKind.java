@@ -23,8 +23,6 @@ public enum AlertKind {
     BROKER_DISK_LOW,
     /** A replica of the log is down or behind. */
     LOG_REPLICA_DOWN,
-    /** The identity events are close to their size limit, or have reached it. */
-    IDENTITY_LOG_FULL,
     /** A bucket's replication keeps failing, so its recovery point does not advance. */
     REPLICATION_FAILING,
     /** A replication's target lacks versions that are not tried again, or differs in them. */

@@ -256,6 +256,11 @@ public final class LogReader implements AutoCloseable {
         return remaining;
     }
 
+    /** Returns whether {@link #stop} may have cut a read short. */
+    public boolean isStopped() {
+        return stopped;
+    }
+
     /** Makes {@link #follow} return. Any other blocked call throws {@link WakeupException}. */
     public void stop() {
         stopped = true;

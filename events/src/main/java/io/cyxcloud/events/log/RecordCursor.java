@@ -120,10 +120,12 @@ public final class RecordCursor implements AutoCloseable {
             return false;
         }
         ConsumerRecord<byte[], byte[]> first = at(0);
-        return first == null
-                || first.timestamp() != 0
-                || first.value() == null
-                || first.value().length > 0;
+        return first == null || !replacesOrigin(first);
+    }
+
+    /** Returns whether a record is the first padding that a restore wrote for truncated records. */
+    static boolean replacesOrigin(ConsumerRecord<byte[], byte[]> record) {
+        return record.offset() == 0 && record.timestamp() == 0 && record.value() != null && record.value().length == 0;
     }
 
     /** Returns whether an offset precedes the partition's first offset. */

@@ -6,9 +6,6 @@ import java.util.Set;
 
 /**
  * The topics whose records are archived before they are truncated from Kafka.
- *
- * <p>{@link Topics#IDENTITY_EVENTS} is not among them. It holds the only copy of the access keys'
- * encrypted secrets, which the archive must not contain, so it stays in Kafka.
  */
 public final class ArchivedTopics {
     public static final List<Topic<?>> ALL =
@@ -25,7 +22,7 @@ public final class ArchivedTopics {
                     Topics.CLUSTER_MAP,
                     Topics.REPAIR_COMMANDS,
                     Topics.REPAIR_EVENTS,
-                    Topics.IDENTITY_COMMANDS,
+                    Topics.IDENTITY_COMMANDS, Topics.IDENTITY_EVENTS,
                     Topics.NOTIFICATIONS,
                     Topics.ACCESS_LOG,
                     Topics.USAGE_EVENTS,
@@ -36,8 +33,7 @@ public final class ArchivedTopics {
     private static final Set<Topic<?>> NEVER_EXPIRING =
             Set.of(
                     Topics.BUCKET_EVENTS,
-                    Topics.DISK_EVENTS,
-                    Topics.USAGE_EVENTS,
+                    Topics.DISK_EVENTS, Topics.IDENTITY_EVENTS, Topics.USAGE_EVENTS,
                     Topics.SETTLEMENT_EVENTS);
 
     /**

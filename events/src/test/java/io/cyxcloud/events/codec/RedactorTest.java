@@ -29,7 +29,7 @@ class RedactorTest {
                     "CustomerKeyEncryption.salt",
                     "DeleteAnnotation.name",
                     "EncryptedSecret.ciphertext",
-                    "Inline.ciphertext",
+                    "IdentitiesRestated.events", "Inline.ciphertext",
                     "KmsEncryption.context",
                     "NotifiedAnnotation.etag",
                     "NotifiedAnnotation.name",
@@ -73,7 +73,7 @@ class RedactorTest {
                 List.of(
                         Topics.OBJECT_COMMANDS,
                         Topics.OBJECT_EVENTS,
-                        Topics.IDENTITY_COMMANDS,
+                        Topics.IDENTITY_COMMANDS, Topics.IDENTITY_EVENTS,
                         Topics.NOTIFICATIONS)) {
             check(topic, any);
         }
@@ -128,7 +128,7 @@ class RedactorTest {
 
     private static void compare(String field, @Nullable Object before, @Nullable Object after)
             throws ReflectiveOperationException {
-        if (REMOVED.contains(field)) {
+        if (REMOVED.contains(field) && !(before instanceof List)) {
             assertThat(after).as(field).isIn(Bytes.EMPTY, Map.of(), "");
         } else if (field.equals("WrappedKey.noncePrefix")) {
             assertThat(after).isEqualTo(Bytes.copyOf(new byte[8]));

@@ -1,5 +1,6 @@
 package io.cyxcloud.admin.identity;
 
+import io.cyxcloud.s3.identity.IdentityFollower;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.api.Endpoint;
@@ -186,23 +187,10 @@ record AccessKeyRoutes(Identities identities) {
 
     /** Reads the log, because a user's row is too small for the policies of all its keys. */
     private UserApi.KeyPolicy policy(String accessKey) throws IOException, InterruptedException {
-        List<String> policies = new ArrayList<>();
-        EventTail.readAll(
-                identities.cluster().context().kafka(),
-                Topics.IDENTITY_EVENTS,
-                (_, _, event) -> {
-                    if (event instanceof AccessKeyCreated key
-                            && key.accessKey().equals(accessKey)) {
-                        policies.add(key.limits().policy());
-                    } else if (event instanceof AccessKeyDeleted key
-                            && key.accessKey().equals(accessKey)) {
-                        policies.clear();
-                    }
-                });
-        if (policies.isEmpty()) {
-            throw AdminException.notFound("there is no access key " + accessKey);
-        }
-        return new UserApi.KeyPolicy(policies.getLast().isEmpty() ? null : policies.getLast());
+String policy = IdentityFollower.readOnce(identities.cluster().context().kafka()).all().stream()
+   .filter(key -> key.accessKey().equals(accessKey)).findFirst()
+   .orElseThrow(() -> AdminException.notFound("there is no access key " + accessKey)).limits().policy();
+        return new UserApi.KeyPolicy(policy.isEmpty() ? null : policy);
     }
 
     private UserApi.Name update(Caller caller, UserApi.KeyChange key) {

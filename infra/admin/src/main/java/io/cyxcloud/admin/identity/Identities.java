@@ -132,12 +132,7 @@ record Identities(AdminCluster cluster) {
                                     + (detail.endsWith("is attached")
                                             ? ": detach it first"
                                             : ": delete them first"));
-            // The rejection of a full log has its own advice.
-            case LIMIT_EXCEEDED ->
-                    AdminException.conflict(
-                            detail.contains("cyxcloud user log-limit")
-                                    ? detail
-                                    : detail + ", which is the limit: delete one first");
+case LIMIT_EXCEEDED -> AdminException.conflict(detail + ", which is the limit: delete one first");
             case INVALID_INPUT -> AdminException.invalid(detail);
         };
     }

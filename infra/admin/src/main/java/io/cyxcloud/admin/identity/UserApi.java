@@ -93,8 +93,6 @@ public final class UserApi {
 
     public record KeyChange(String accessKey, AccessKeyStatus status) {}
 
-    public record LogLimit(long sizeBytesMax) {}
-
     /** A group. {@code members} is null unless the caller may perform iam:GetGroup. */
     public record Group(String group, int policyCount, @Nullable List<String> members) {}
 
@@ -147,15 +145,6 @@ public final class UserApi {
                             None.class,
                             "Set the quota for all buckets of a tenant.")
                     .with(Endpoint.Access.RESOURCE);
-    public static final Endpoint<LogLimit, None> SET_LOG_LIMIT =
-            Endpoint.post(
-                            "setIdentityLogLimit",
-                            "/users/log-limit",
-                            "admin:SetIdentityLogLimit",
-                            LogLimit.class,
-                            None.class,
-                            "Set the size limit of the log of IAM changes.")
-                    .with(Endpoint.Access.CLUSTER);
     public static final Endpoint<Name, KeyList> LIST_KEYS =
             Endpoint.get(
                             "listAccessKeys",

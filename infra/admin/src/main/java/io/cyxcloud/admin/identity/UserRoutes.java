@@ -12,7 +12,6 @@ import io.cyxcloud.events.identity.IdentityCommand.CreateEntity;
 import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteEntity;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteUser;
-import io.cyxcloud.events.identity.IdentityCommand.SetEventLimit;
 import io.cyxcloud.events.identity.IdentityCommand.SetMembership;
 import io.cyxcloud.events.identity.IdentityCommand.SetUserQuota;
 import io.cyxcloud.events.identity.UserRow;
@@ -48,7 +47,6 @@ record UserRoutes(Identities identities) {
                         this::create),
                 new Route<>(UserApi.DELETE, user -> userArn(user.name()), this::delete),
                 new Route<>(UserApi.SET_QUOTA, change -> userArn(change.name()), this::setQuota),
-                Route.of(UserApi.SET_LOG_LIMIT, (_, limit) -> setLogLimit(limit.sizeBytesMax())),
                 new Route<>(
                         UserApi.LIST_GROUPS,
                         _ -> Identities.arnOfNew(Entity.group("")),
@@ -153,13 +151,6 @@ record UserRoutes(Identities identities) {
                         change.quota().objectCountMax(),
                         change.quota().bucketCountMax());
         return identities.change(id -> new SetUserQuota(id, change.name(), quota, caller.nowMs()));
-    }
-
-    private None setLogLimit(long sizeBytesMax) {
-        if (sizeBytesMax <= 0) {
-            throw AdminException.invalid("the limit must be at least one byte");
-        }
-        return identities.change(id -> new SetEventLimit(id, sizeBytesMax));
     }
 
     private UserApi.GroupList groups(Caller caller) {

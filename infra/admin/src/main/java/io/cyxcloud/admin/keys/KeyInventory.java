@@ -1,5 +1,6 @@
 package io.cyxcloud.admin.keys;
 
+import io.cyxcloud.s3.identity.IdentityFollower;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -68,9 +69,7 @@ public final class KeyInventory {
 
     /** Returns the access keys whose secrets need one of the versions. */
     List<StoredKey> secrets() {
-        AccessKeys keys = new AccessKeys();
-        EventTail.readAll(kafka, Topics.IDENTITY_EVENTS, (_, _, event) -> keys.apply(event));
-        return keys.all().stream()
+return IdentityFollower.readOnce(kafka).all().stream()
                 .filter(key -> kekIds.contains(key.secret().key().kekId()))
                 .toList();
     }

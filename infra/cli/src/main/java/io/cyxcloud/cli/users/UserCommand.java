@@ -178,26 +178,4 @@ public final class UserCommand implements Callable<Integer> {
                                 limit == 0 ? "default" : Long.toString(limit)));
         return 0;
     }
-
-    @Command(
-            name = "log-limit",
-            description = "Set the size limit of the log of IAM changes.",
-            footer =
-                    "At the limit, only removals are accepted. Every gateway reads this log when it"
-                            + " starts, and every checkpoint contains it.")
-    int logLimit(
-            @Mixin AdminOptions admin,
-            @Parameters(paramLabel = "SIZE", description = "New limit. It is 256MiB at first.")
-                    String size)
-            throws InterruptedException, IOException {
-        ByteSize limit;
-        try {
-            limit = ByteSize.parse(size);
-        } catch (IllegalArgumentException e) {
-            throw new OperatorException(size + ": " + e.getMessage(), e);
-        }
-        var _ = admin.call(UserApi.SET_LOG_LIMIT, new UserApi.LogLimit(limit.bytes()));
-        Terminal.print(spec, "the log of IAM changes is limited to " + limit);
-        return 0;
-    }
 }

@@ -108,23 +108,6 @@ class UserIT {
         assertSecretEncrypted(ben);
     }
 
-    @Test
-    void aFullLogAcceptsOnlyRemovalsUntilItsLimitIsRaised() {
-        ok("create", "dora");
-        try {
-            assertThat(ok("log-limit", "1KiB").out()).contains("limited to 1");
-            Run rejected = run("create", "emil");
-            assertThat(rejected.code()).isEqualTo(1);
-            assertThat(rejected.err().strip()).endsWith("'cyxcloud user log-limit SIZE'");
-            ok("delete", "dora");
-            assertFails("plenty", "log-limit", "plenty");
-        } finally {
-            ok("log-limit", "256MiB");
-        }
-        ok("create", "emil");
-        ok("delete", "emil");
-    }
-
     /** Tests a user quota and then a bucket quota. */
     private void quotas(S3AsyncClient annS3) {
         assertThat(ok("quota", "ann", "--objects", "1").out()).contains("1 objects");

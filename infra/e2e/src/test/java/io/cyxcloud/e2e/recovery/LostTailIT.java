@@ -3,6 +3,13 @@ package io.cyxcloud.e2e.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.cyxcloud.placement.runtime.AggregateKind;
+import io.cyxcloud.backup.checkpoint.FoldCommits;
+import io.cyxcloud.events.identity.IdentityEvent;
+import io.cyxcloud.events.identity.IdentityCommand;
+import io.cyxcloud.events.identity.Entity;
+import java.util.UUID;
+import io.cyxcloud.events.value.CommandId;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.e2e.support.GarbageChecker;
 import io.cyxcloud.e2e.support.VerifyRunner;
@@ -236,7 +243,12 @@ class LostTailIT {
         cluster.close();
         files.continueAt(10_000_000_000L, "cyx.object-commands", "cyx.object-events", "cyx.stream-events", "cyx.placements", "cyx.shard-events");
         startCluster(true);
+        run(0, "user", "create", "bob", "--tenant");
+        JsonNode kept = Json.MAPPER.readTree(run(0, "user", "key", "create", "bob", "--json"));
+        JsonNode revoked = Json.MAPPER.readTree(run(0, "user", "key", "create", "bob", "--json"));
+        outgrowIdentities();
         run(0, "log", "checkpoint", "--truncate");
+        run(0, "user", "key", "delete", revoked.required("accessKey").asText());
         try (TestBucketClient objects = objects()) {
             putAll(objects, OTHER_BYTES);
             Map<Path, Long> before = files.sizes("cyx.object-commands");
@@ -263,6 +275,7 @@ class LostTailIT {
                 .contains("the backup has records that cyx.object-commands");
         assertThat(reconcile("--accept-loss")).contains("continuing from checkpoint ").containsPattern("padded \\d{1,3} of \\d{1,3} offsets");
         assertAllHave(OTHER_BYTES);
+        assertIdentitiesComeFromASnapshot(kept, revoked);
         run(0, "log", "checkpoint");
         // A replay completes all garbage collection that is due, which the cluster does in steps.
         await("the state to equal a replay").untilAsserted(this::assertStateEqualsReplay);
@@ -270,6 +283,35 @@ class LostTailIT {
         String export = data.resolve("export").toString();
         assertThat(run(0, "log", "export", "--to", export)).contains("copying checkpoint");
         assertThat(run(0, "recover", "--dry-run", "--from", export)).contains("a checkpoint");
+    }
+
+    /** Makes enough changes for a snapshot. */
+    private void outgrowIdentities() throws Exception {
+        try (EventLog log = new EventLog(kafka(), "test", EventLog.Limits.LOW_LATENCY)) {
+            for (int i = 0; i < 20; i++) {
+                CommandId id = new CommandId(UUID.randomUUID());
+                Entity policy = Entity.policy("large");
+                IdentityCommand command = i % 2 == 0
+                    ? new IdentityCommand.CreateEntity(id, policy, "0".repeat(64), "", "x".repeat(20_000), 1)
+                    : new IdentityCommand.DeleteEntity(id, policy, 1);
+                var _ = log.append(Topics.IDENTITY_COMMANDS, RecordKeys.ofText("large"), command).get();
+            }
+        }
+        FoldCommits.awaitEvents(kafka(), AggregateKind.IDENTITY);
+    }
+
+    private void assertIdentitiesComeFromASnapshot(JsonNode kept, JsonNode revoked) {
+        List<IdentityEvent> events = new ArrayList<>();
+        read(Topics.IDENTITY_EVENTS, (_, _, event) -> events.add(event));
+        assertThat(events.getFirst()).isInstanceOf(IdentityEvent.IdentitiesRestated.class);
+        await("the gateway to know the key").until(() -> errorOf(kept), Set.of("NoSuchBucket", "AccessDenied")::contains);
+        assertThat(errorOf(revoked)).isEqualTo("InvalidAccessKeyId");
+    }
+
+    private String errorOf(JsonNode key) {
+        try (TestBucketClient user = objectsOf(key)) {
+            return TestBucketClient.rejection(user::keys).awsErrorDetails().errorCode();
+        }
     }
 
     private void assertIntegrityTopicIsTruncated(long interruptedAt) {

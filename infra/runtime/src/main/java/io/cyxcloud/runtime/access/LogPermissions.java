@@ -77,6 +77,8 @@ public final class LogPermissions {
             case GATEWAY ->
                     client().read(Topics.CLUSTER_MAP, Topics.LOG_INTEGRITY, Topics.ACCESS_LOG)
                             .read(Topics.IDENTITY_EVENTS)
+                            // After a recovery, it waits for the identity fold.
+                            .add(GROUP, Scope.EXACT, "cyx-placement", DESCRIBE)
                             // A read as of a log position looks up that command's timestamp.
                             .read(Topics.OBJECT_COMMANDS)
                             .write(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS)
@@ -91,7 +93,7 @@ public final class LogPermissions {
                     client().read(Topics.CLUSTER_MAP, Topics.LOG_INTEGRITY, Topics.IDENTITY_EVENTS)
                             .write(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS)
                             .write(Topics.IDENTITY_COMMANDS, Topics.PLACEMENTS, Topics.SHARD_EVENTS)
-                            .write(Topics.ROLE_REPORTS)
+                            .write(Topics.ROLE_REPORTS).add(GROUP, Scope.EXACT, "cyx-placement", DESCRIBE)
                             .any(CLUSTER, IDEMPOTENT_WRITE, DESCRIBE);
             case REPAIR ->
                     client().read(Topics.CLUSTER_MAP, Topics.HEARTBEATS)

@@ -39,9 +39,6 @@ public record RequiredTopic(
 
     private static final Map<Topic<?>, String> OWN_BOUNDS =
             Map.of(
-                    Topics.IDENTITY_EVENTS,
-                    "limited: %s, or user log-limit"
-                            .formatted(new ByteSize(IdentityLimits.EVENTS_BYTES_MAX)),
                     Topics.SCHEMAS,
                     "limited: " + new ByteSize(LoggedSchemas.BYTES_MAX),
                     Topics.LOG_BINDINGS,

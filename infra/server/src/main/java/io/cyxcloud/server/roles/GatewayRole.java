@@ -1,5 +1,7 @@
 package io.cyxcloud.server.roles;
 
+import io.cyxcloud.placement.runtime.AggregateKind;
+import io.cyxcloud.backup.checkpoint.FoldCommits;
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.log.AuditLog;
@@ -188,7 +190,7 @@ final class GatewayRole {
                                 TlsSection.files(config.tls()),
                                 context.foregroundLog(),
                                 IDENTITIES_DEADLINE));
-        parts.add(new IdentityFollower(context.kafka(), credentials));
+        parts.add(new IdentityFollower(context.kafka(), credentials, () -> FoldCommits.awaitEvents(context.kafka(), AggregateKind.IDENTITY)));
         GatewayMeters meters = new GatewayMeters(parts.add(context.meters()));
         RequestListener listener =
                 context.traces()

@@ -64,7 +64,7 @@ public final class ArchiveWriter {
      * @param stableEnds the offset up to which each partition may be archived; the access log, if
      *     absent, is archived to its current end
      * @return the offset before which a partition may be truncated, for each partition of the
-     *     archived topics and of {@link Topics#IDENTITY_EVENTS}, which must stay complete
+     *     archived topics
      * @throws IOException if the store fails, or the log is not intact
      */
     public Map<TopicPartition, Long> archive(Map<TopicPartition, Long> stableEnds)
@@ -102,8 +102,6 @@ public final class ArchiveWriter {
                             run.archive(partition, start, ends.getOrDefault(partition, 0L)));
                 }
             }
-            reader.assign(reader.partitions(Topics.IDENTITY_EVENTS.name()));
-            archived.putAll(reader.beginningOffsets(reader.assignment()));
         }
         return archived;
     }

@@ -212,6 +212,12 @@ final class CheckpointFiles implements AutoCloseable {
         }
         TopicPartition maps = topics.of(Topics.CLUSTER_MAP).getFirst();
         need.accept(maps, lastMap(maps, ends.getOrDefault(maps, 0L)));
+        RecordAnchor identity = anchors.get(topics.of(Topics.IDENTITY_COMMANDS).getFirst());
+        if (identity != null) {
+            TopicPartition events = topics.of(Topics.IDENTITY_EVENTS).getFirst();
+            long end = ends.getOrDefault(events, 0L);
+            need.accept(events, new IdentityStart(identity.offset()).find(context.kafka(), events, end));
+        }
 
         Map<TopicPartition, Long> starts = topics.offsets().startOffsets(ends.keySet());
         starts.replaceAll((partition, beginning) ->

@@ -202,7 +202,8 @@ public final class LogWriter implements AutoCloseable {
 
     private void padTo(TopicPartition partition, long offset) {
         while (next.getOrDefault(partition, 0L) < offset) {
-            send(padding(partition, lastTimestampMs.getOrDefault(partition, 0L)));
+            // Timestamp 0 would stand for truncated records.
+            send(padding(partition, lastTimestampMs.getOrDefault(partition, 1L)));
         }
     }
 

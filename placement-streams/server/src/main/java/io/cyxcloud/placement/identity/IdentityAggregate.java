@@ -1,9 +1,9 @@
 package io.cyxcloud.placement.identity;
 
+import java.util.ArrayList;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.IdentityCommand;
-import io.cyxcloud.events.identity.IdentityCommand.SetEventLimit;
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityRejection;
 import io.cyxcloud.events.identity.IdentityReply;
@@ -12,7 +12,6 @@ import io.cyxcloud.events.identity.IdentityReply.IdentityRejected;
 import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.identity.core.EntityDecider;
-import io.cyxcloud.placement.identity.core.EventBudget;
 import io.cyxcloud.placement.identity.core.IdentityDecider;
 import io.cyxcloud.placement.runtime.Aggregate;
 import io.cyxcloud.placement.runtime.Change;
@@ -39,7 +38,6 @@ public final class IdentityAggregate implements Aggregate<IdentityReply> {
     public IdentityAggregate(Rows rows, IdentityView view) {
         this.tables = new IdentityTables(rows);
         this.view = view;
-        tables.budget().alert().ifPresent(view.open()::raise);
     }
 
     @Override
@@ -59,39 +57,25 @@ public final class IdentityAggregate implements Aggregate<IdentityReply> {
     }
 
     private Change<IdentityReply> decide(IdentityCommand command, InputRecord at) {
-        EventBudget before = tables.budget();
-        Decision<IdentityEvent, IdentityReply> unlimited =
+        Decision<IdentityEvent, IdentityReply> decision =
                 switch (command) {
                     case IdentityCommand.ForUser typed ->
                             IdentityDecider.decide(tables.load(typed), typed);
                     case IdentityCommand.ForEntity typed ->
                             EntityDecider.decide(tables.load(typed), typed);
-                    case SetEventLimit _ -> Decision.reply(new EntityDone(Entity.user("")));
-                };
-        Decision<IdentityEvent, IdentityReply> decision = before.guard(command, unlimited);
-        EventBudget after =
-                command instanceof SetEventLimit set && tables.findReply(set.commandId()) == null
-                        ? new EventBudget(before.usedBytes(), set.sizeBytesMax())
-                        : before.plus(decision.events());
-        Runnable store =
-                () -> {
-                    decision.events().forEach(tables::store);
-                    if (!after.equals(before)) {
-                        store(after);
-                    }
+};
+        List<IdentityEvent> events = new ArrayList<>(decision.events());
+        if (!events.isEmpty()) {
+            tables.snapshots().duePage().ifPresent(events::addFirst);
+        }
+        Runnable store = () -> {
+                    events.forEach(tables::store);
                     tables.recordDecision(at.offset(), command.commandId(), decision.reply());
                 };
         return new Change<>(
                 command.commandId(),
                 decision.reply(),
                 store,
-                () -> EVENTS.events(decision.events(), at));
-    }
-
-    private void store(EventBudget budget) {
-        tables.store(budget);
-        budget.alert()
-                .ifPresentOrElse(
-                        view.open()::raise, () -> view.open().clear(AlertKind.IDENTITY_LOG_FULL));
+                () -> EVENTS.events(events, at));
     }
 }

@@ -13,8 +13,9 @@ import org.apache.kafka.common.utils.Bytes;
  * Builds the keys of the identity store; {@link StoreKeys} has the conventions. Sizes are in bytes.
  *
  * <pre>
- * 'B'                                             size and limit of the events, 8 bytes each
+ * 'B'  name                                       totals of 'L', and the position of a snapshot
  * 'E'  kind name                                  policies, groups, roles; kind: U, G, R or P
+ * 'L'  subject                                    the event that a snapshot restates
  * 'a'  access-key                                 owner of the access key
  * 'e'  name                                       user
  * 'l'  command(16)                                reply to a recent identity command
@@ -30,8 +31,12 @@ final class IdentityKeys {
 
     private IdentityKeys() {}
 
-    static Bytes budget() {
-        return new KeyBuilder('B').key();
+    static Bytes snapshot(String name) {
+        return new KeyBuilder('B').text(name).key();
+    }
+
+    static Bytes subject(String subject) {
+        return new KeyBuilder('L').text(subject).key();
     }
 
     static Bytes user(String name) {

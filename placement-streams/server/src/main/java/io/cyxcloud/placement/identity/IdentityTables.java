@@ -33,7 +33,6 @@ import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.identity.core.EntityState;
-import io.cyxcloud.placement.identity.core.EventBudget;
 import io.cyxcloud.placement.identity.core.IdentityFold;
 import io.cyxcloud.placement.identity.core.IdentityState;
 import io.cyxcloud.placement.row.AccessKeyOwnerRow;
@@ -74,29 +73,28 @@ public final class IdentityTables {
         return switch (command) {
             case CreateUser create ->
                     new IdentityState(
-                            previousReply, user(create.name()), false, count(USERS), false);
+                            previousReply, user(create.name()), false, count(USERS), false, 0);
             case DeleteUser delete ->
                     new IdentityState(
                             previousReply,
                             user(delete.name()),
                             false,
                             0,
-                            hasPolicies(Entity.user(delete.name())));
+                            hasPolicies(Entity.user(delete.name())), 0);
             case SetUserQuota set ->
-                    new IdentityState(previousReply, user(set.name()), false, 0, false);
+                    new IdentityState(previousReply, user(set.name()), false, 0, false, 0);
             case CreateAccessKey create ->
                     new IdentityState(
                             previousReply,
                             user(create.user()),
                             holder(create.accessKey()) != null,
-                            count(StoreKeys.table(IdentityKeys.ACCESS_KEYS)),
-                            false);
+                            count(StoreKeys.table(IdentityKeys.ACCESS_KEYS)), false, snapshots().keyPolicyChars());
             case SetAccessKeyStatus set ->
-                    new IdentityState(previousReply, userOfKey(set.accessKey()), true, 0, false);
+                    new IdentityState(previousReply, userOfKey(set.accessKey()), true, 0, false, 0);
             case RewrapSecret rewrap ->
-                    new IdentityState(previousReply, userOfKey(rewrap.accessKey()), true, 0, false);
+                    new IdentityState(previousReply, userOfKey(rewrap.accessKey()), true, 0, false, 0);
             case DeleteAccessKey delete ->
-                    new IdentityState(previousReply, userOfKey(delete.accessKey()), true, 0, false);
+                    new IdentityState(previousReply, userOfKey(delete.accessKey()), true, 0, false, 0);
         };
     }
 
@@ -198,24 +196,14 @@ public final class IdentityTables {
         return row == null ? null : row.reply();
     }
 
-    public EventBudget budget() {
-        byte[] row = rows.findBytes(IdentityKeys.budget());
-        if (row == null) {
-            return EventBudget.INITIAL;
-        }
-        ByteBuffer fields = ByteBuffer.wrap(row);
-        return new EventBudget(fields.getLong(), fields.getLong());
-    }
-
-    public void store(EventBudget budget) {
-        ByteBuffer row = ByteBuffer.allocate(2 * Long.BYTES);
-        rows.putBytes(
-                IdentityKeys.budget(),
-                row.putLong(budget.usedBytes()).putLong(budget.sizeBytesMax()).array());
+    IdentitySnapshots snapshots() {
+        return new IdentitySnapshots(rows);
     }
 
     public void store(IdentityEvent event) {
+        snapshots().store(event);
         switch (event) {
+            case IdentityEvent.IdentitiesRestated _ -> {}
             case IdentityEvent.ForUser userEvent -> store(userEvent);
             case EntityChanged changed ->
                     rows.put(ENTITY, IdentityKeys.entity(changed.row().entity()), changed.row());

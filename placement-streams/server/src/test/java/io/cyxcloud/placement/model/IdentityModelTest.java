@@ -127,7 +127,6 @@ class IdentityModelTest {
                     }
                     yield allowed;
                 }
-                case IdentityCommand.SetEventLimit _ -> true;
                 case IdentityCommand.ForEntity about -> entities.apply(about, users.keySet());
             };
         }
@@ -163,7 +162,6 @@ class IdentityModelTest {
                             IdentityDecider.decide(tables.load(about), about);
                     case IdentityCommand.ForEntity about ->
                             EntityDecider.decide(tables.load(about), about);
-                    case IdentityCommand.SetEventLimit _ -> throw new AssertionError(command);
                 };
         decision.events().forEach(tables::store);
         tables.recordDecision(offset++, command.commandId(), decision.reply());

@@ -1,5 +1,8 @@
 package io.cyxcloud.s3.identity;
 
+import io.cyxcloud.events.integrity.IntegrityState;
+import io.cyxcloud.events.log.LogReader;
+import io.cyxcloud.events.log.IdentityReplay;
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.IntegrityView;
@@ -24,10 +27,16 @@ public final class IdentityFollower implements AutoCloseable {
     private final KafkaAccess kafka;
     private final UserCredentials credentials;
     private final BackgroundThread thread = new BackgroundThread("identity-events");
+    private final BackgroundThread.Task awaitFold;
     private final IntegrityView integrity;
 
-    /** Starts the follower thread. */
-    public IdentityFollower(KafkaAccess kafka, UserCredentials credentials) {
+    /**
+     * Starts the follower thread.
+     *
+     * @param awaitFold returns once the events of all earlier identity commands can be read
+     */
+    public IdentityFollower(KafkaAccess kafka, UserCredentials credentials, BackgroundThread.Task awaitFold) {
+this.awaitFold = awaitFold;
         this.kafka = kafka;
         this.credentials = credentials;
         this.integrity =
@@ -39,6 +48,13 @@ public final class IdentityFollower implements AutoCloseable {
                             }
                         });
         thread.start(this::follow);
+    }
+
+    /** Reads the current identities. Blocking; throws rather than return a part of them. */
+    public static AccessKeys readOnce(KafkaAccess kafka) {
+        try (LogReader reader = IdentityReplay.reader(kafka)) {
+            return IdentityReplay.read(reader, AccessKeys::new, AccessKeys::apply).requireState();
+        }
     }
 
     public UserCredentials credentials() {
@@ -59,8 +75,9 @@ public final class IdentityFollower implements AutoCloseable {
     private void follow() throws InterruptedException {
         do {
             try {
-                if (!integrity.state().reconciling()) { // the topic is being replaced
-                    read();
+                IntegrityState log = integrity.state();
+if (!log.reconciling()) { // the topic is being replaced
+                    read(log.generation());
                 }
             } catch (RuntimeException e) {
                 if (!thread.isStopping()) {
@@ -73,24 +90,27 @@ public final class IdentityFollower implements AutoCloseable {
         } while (thread.pause(RETRY_INTERVAL));
     }
 
-    private void read() {
-        EventTail<IdentityEvent> reading =
-                EventTail.following(kafka, Topics.IDENTITY_EVENTS, EventTail.From.BEGINNING)
-                        .requireComplete();
-        try {
-            thread.wakeWith(reading::close);
-            if (!reading.topicExists()) {
-                throw new IllegalStateException(
-                        "there is no topic "
-                                + Topics.IDENTITY_EVENTS.name()
-                                + "; run 'cyxcloud topics create'");
+    private void read(long generation) throws InterruptedException {
+        if (generation > 0) {
+            // A recovery derives the last events again. Until then, a deleted key would be valid.
+            Thread waiting = Thread.currentThread();
+            thread.wakeWith(() -> {
+                if (thread.isStopping()) {
+                    waiting.interrupt();
+                }
+            });
+            awaitFold.run();
+        }
+        try (LogReader reader = IdentityReplay.reader(kafka)) {
+            thread.wakeWith(reader::stop);
+            var replay = IdentityReplay.read(reader, AccessKeys::new, AccessKeys::apply);
+            if (!reader.isStopped() && integrity.state().generation() == generation) {
+                credentials.setUsers(replay.requireState());
+                reader.follow(record -> {
+                    replay.accept(record);
+                    credentials.setUsers(replay.requireState());
+                });
             }
-            AccessKeys users = new AccessKeys();
-            reading.drain((_, _, event) -> users.apply(event));
-            credentials.setUsers(users);
-            reading.run((_, _, event) -> users.apply(event));
-        } finally {
-            reading.closeIdle();
         }
     }
 }

@@ -82,7 +82,7 @@ final class BucketRows {
                     AccessKeyCreated _,
                     AccessKeyStatusChanged _,
                     AccessKeyDeleted _,
-                    SecretRewrapped _,
+                    SecretRewrapped _, IdentityEvent.IdentitiesRestated _,
                     ForEntity _ -> {}
         }
     }

@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param count the number of users or of access keys; set only for a command that creates one
  * @param hasPolicies whether the user has policies or group memberships; set only for a command
  *     that deletes the user
+ * @param keyPolicyChars the total length of all keys' policies; set only when a key is created
  */
 public record IdentityState(
         @Nullable IdentityReply previousReply,
         @Nullable UserRow user,
         boolean accessKeyTaken,
         int count,
-        boolean hasPolicies) {}
+        boolean hasPolicies, long keyPolicyChars) {}

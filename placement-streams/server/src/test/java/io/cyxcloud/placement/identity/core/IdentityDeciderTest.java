@@ -50,11 +50,12 @@ class IdentityDeciderTest {
     private boolean accessKeyTaken;
     private int count;
     private boolean hasPolicies;
+    private long keyPolicyChars;
 
     private IdentityReply when(IdentityCommand.ForUser command) {
         Decision<IdentityEvent, IdentityReply> decision =
                 IdentityDecider.decide(
-                        new IdentityState(previousReply, user, accessKeyTaken, count, hasPolicies),
+                        new IdentityState(previousReply, user, accessKeyTaken, count, hasPolicies, keyPolicyChars),
                         command);
         for (IdentityEvent event : decision.events()) {
             user = IdentityFold.apply(user, (IdentityEvent.ForUser) event).orElse(null);
@@ -202,7 +203,8 @@ class IdentityDeciderTest {
         assertThat(((IdentityDone) when(createInactive("{}"))).user().keys()).containsExactly(key);
         assertThat(((IdentityDone) when(set(AccessKeyStatus.ACTIVE))).user().keys())
                 .containsExactly(new AccessKeyRow(KEY, AccessKeyStatus.ACTIVE, 200, 900, true));
-        assertThat(EventBudget.INITIAL.plus(events).usedBytes()).isEqualTo(3 * 1_024 + 2);
+        keyPolicyChars = IdentityLimits.KEY_POLICIES_CHARS_MAX - 1;
+        assertRejected(when(createInactive("{}")), IdentityRejection.LIMIT_EXCEEDED);
     }
 
     private static CreateAccessKey createInactive(String policy) {

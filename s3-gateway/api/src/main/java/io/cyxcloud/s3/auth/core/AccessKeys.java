@@ -56,6 +56,7 @@ public final class AccessKeys {
             entities.markChanged(Entity.user(user.name()), user.atMs());
         }
         switch (event) {
+            case IdentityEvent.IdentitiesRestated _ -> {}
             case IdentityEvent.ForEntity about -> entities.apply(about);
             case UserCreated created -> {
                 displayNames.put(created.ownerId(), created.displayName());
@@ -173,15 +174,7 @@ public final class AccessKeys {
     }
 
     private static StoredKey rewrapped(StoredKey key, WrappedKey dataKey) {
-        return key.secret().key().noncePrefix().equals(dataKey.noncePrefix())
-                ? new StoredKey(
-                        key.accessKey(),
-                        new EncryptedSecret(dataKey, key.secret().ciphertext()),
-                        key.ownerId(),
-                        key.userName(),
-                        key.status(),
-                        key.limits())
-                : key;
+return new StoredKey(key.accessKey(), key.secret().rewrapped(dataKey), key.ownerId(), key.userName(), key.status(), key.limits());
     }
 
     private static void require(boolean condition, IdentityEvent event) {

@@ -31,7 +31,7 @@ public final class AdminActions {
             ListMigrations ListNotificationTargets ListObjectEvents ListPolicyTemplates ListPurges
             ListReplication ListSnapshots LockSnapshot ManageAllJobs ManageOwnKeys PurgeObject
             RemoveDisk RemoveMachine ReplaceDisk RestoreHistory RewrapEncryptionKey
-            RotateEncryptionKey ScanEncryptionKeyUses SetBucketQuota SetIdentityLogLimit
+            RotateEncryptionKey ScanEncryptionKeyUses SetBucketQuota
             SetMaintenance SetRebalance SetReplicationTarget SetUserQuota StartMigration TrimHistory
             UpdateJob UpdateMigration UpdateReplication ValidatePolicy
             """;
