@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.cyxcloud.backup.archive.ArchiveExpiry;
 import io.cyxcloud.backup.archive.ArchiveReaders;
 import io.cyxcloud.backup.archive.ArchiveWriter;
@@ -140,13 +141,18 @@ class ArchiveIT {
         long end = COMMIT_COUNT + 1;
 
         // The writer dies after its first file, and its successor continues from there.
-        var dying = new ArchiveWriter(kafka, new FailingAfterCreate(store()));
+        var dying = new ArchiveWriter(kafka, new FailingAfterCreate(store(), new AtomicInteger()));
         assertThatThrownBy(() -> dying.archive(Map.of(events, end))).hasMessage("killed");
         assertThat(store().list("")).hasSize(1);
         assertThat(writer().archive(Map.of(events, end)))
                 .containsEntry(events, end)
                 .containsEntry(first(Topics.IDENTITY_EVENTS), 0L);
-        assertThat(writer().archive(Map.of(events, end))).containsEntry(events, end);
+        var unchanged = new FailingAfterCreate(store(), new AtomicInteger());
+        var next = new ArchiveWriter(kafka, unchanged);
+        assertThat(next.archive(Map.of(events, end))).containsEntry(events, end);
+        assertThat(unchanged.listings().getAndSet(0)).isPositive();
+        assertThat(next.archive(Map.of(events, end))).containsEntry(events, end);
+        assertThat(unchanged.listings()).hasValue(0);
         assertThat(store().list("")).hasSize(2);
         truncate(events, end);
         append(Topics.OBJECT_EVENTS, 1, ArchiveIT::commit);
@@ -543,7 +549,7 @@ class ArchiveIT {
                 -1);
     }
 
-    private record FailingAfterCreate(BackupStore store) implements BackupStore {
+    private record FailingAfterCreate(BackupStore store, AtomicInteger listings) implements BackupStore {
         @Override
         public Optional<byte[]> find(String name) throws IOException {
             return store.find(name);
@@ -557,7 +563,8 @@ class ArchiveIT {
 
         @Override
         public List<String> list(String prefix) throws IOException {
-            return store.list(prefix);
+            listings.incrementAndGet();
+return store.list(prefix);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.archive;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.cyxcloud.backup.archive.core.SegmentIndex;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.events.integrity.IntegrityState;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Copies the {@link ArchivedTopics} into the archive.
  *
- * <p>The writer keeps no state: each call continues after the files that exist. A crash therefore
+ * <p>The writer continues after the files that exist, which it lists only once. A crash therefore
  * loses nothing, and a former leader can only add a copy of records that are already there (see
  * {@link SegmentIndex}). Blocking and thread-safe. Methods throw {@link KafkaException} if the
  * brokers are unavailable.
@@ -41,6 +42,9 @@ public final class ArchiveWriter {
     private final KafkaAccess kafka;
     private final FileArchive files;
     private final int offsetsMin;
+
+    /** The archive's ends by generation and directory. A listing grows with the cluster's age. */
+    private final Map<String, OptionalLong> knownEnds = new ConcurrentHashMap<>();
 
     /**
      * Creates a writer.
@@ -124,7 +128,12 @@ public final class ArchiveWriter {
         long archive(TopicPartition partition, long start, long end)
                 throws IOException, InterruptedException {
             String directory = FileArchive.directory(topic.baseName(), partition.partition());
-            OptionalLong done = files.list(directory).end(generation);
+            String key = generation + "/" + directory;
+            OptionalLong done = knownEnds.get(key);
+            if (done == null || done.orElse(start) < start) { // Another leader may have continued.
+                done = files.list(directory).end(generation);
+                knownEnds.put(key, done);
+            }
             long from = Math.max(start, done.orElse(0));
             if (end - from < (segment.isSensitive() ? 1 : Math.max(1, offsetsMin))) {
                 return from;
@@ -147,6 +156,7 @@ public final class ArchiveWriter {
                     break;
                 }
                 files.add(directory, generation, from, next, segment.latestMs(), segment.finish());
+                knownEnds.put(key, OptionalLong.of(next));
                 from = next;
             }
             return from;
