@@ -14,6 +14,8 @@ import io.cyxcloud.events.value.WrappedKey;
 public record EncryptedSecret(WrappedKey key, Bytes ciphertext) {
     /** Returns the secret with its data key wrapped anew, or unchanged if that is another key. */
     public EncryptedSecret rewrapped(WrappedKey dataKey) {
-        return key.noncePrefix().equals(dataKey.noncePrefix()) ? new EncryptedSecret(dataKey, ciphertext) : this;
+        return key.noncePrefix().equals(dataKey.noncePrefix())
+                ? new EncryptedSecret(dataKey, ciphertext)
+                : this;
     }
 }

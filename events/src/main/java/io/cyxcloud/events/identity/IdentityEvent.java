@@ -1,14 +1,12 @@
 package io.cyxcloud.events.identity;
 
-import java.util.List;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.events.value.WrappedKey;
+import java.util.List;
 
-/**
- * Events of {@code cyx.identity-events}. Gateways fold these events.
- */
+/** Events of {@code cyx.identity-events}. Gateways fold these events. */
 public sealed interface IdentityEvent {
     /** An event about a user or its access keys. */
     sealed interface ForUser extends IdentityEvent {}
@@ -45,22 +43,28 @@ public sealed interface IdentityEvent {
             String accessKey,
             EncryptedSecret secret,
             AccessKeyStatus status,
-            KeyLimits limits, long atMs) implements ForKey {
+            KeyLimits limits,
+            long atMs)
+            implements ForKey {
         public AccessKeyCreated with(EncryptedSecret newSecret, AccessKeyStatus newStatus) {
-            return new AccessKeyCreated(commandId, user, ownerId, accessKey, newSecret, newStatus, limits, atMs);
+            return new AccessKeyCreated(
+                    commandId, user, ownerId, accessKey, newSecret, newStatus, limits, atMs);
         }
     }
 
     record AccessKeyStatusChanged(
-            CommandId commandId, String user, String accessKey, AccessKeyStatus status, long atMs) implements ForKey {}
+            CommandId commandId, String user, String accessKey, AccessKeyStatus status, long atMs)
+            implements ForKey {}
 
     /**
      * The data key of a secret is wrapped by a newer master key. Has no effect unless the secret's
      * key has the same nonce prefix, because the access key may have been created again.
      */
-    record SecretRewrapped(CommandId commandId, String user, String accessKey, WrappedKey key) implements ForKey {}
+    record SecretRewrapped(CommandId commandId, String user, String accessKey, WrappedKey key)
+            implements ForKey {}
 
-    record AccessKeyDeleted(CommandId commandId, String user, String accessKey, long atMs) implements ForKey {}
+    record AccessKeyDeleted(CommandId commandId, String user, String accessKey, long atMs)
+            implements ForKey {}
 
     /**
      * A user, group, role or managed policy was created or changed.
@@ -83,7 +87,8 @@ public sealed interface IdentityEvent {
      * @param next the first subject of the next page; empty on the last page
      * @param events encoded events that create the state of the range
      */
-    record IdentitiesRestated(String from, String next, List<Bytes> events) implements IdentityEvent {
+    record IdentitiesRestated(String from, String next, List<Bytes> events)
+            implements IdentityEvent {
         public IdentitiesRestated {
             events = List.copyOf(events);
         }

@@ -33,7 +33,9 @@ final class ArchiveFallback {
     static final String RESET = "auto.offset.reset";
     static final String NONE = "none";
 
-    /** Continues where a new leader has dropped records, and fails at any other invalid position. */
+    /**
+     * Continues where a new leader has dropped records, and fails at any other invalid position.
+     */
     static final String DIVERGENCE = "divergence";
 
     private final Consumer<byte[], byte[]> consumer;

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class IdentityReplay<S> {
     private static final AvroCodec<IdentityEvent> CODEC = AvroCodec.forEvents(IdentityEvent.class);
 
-    private final RecordDecoder<IdentityEvent> decoder = RecordDecoder.lenient(Topics.IDENTITY_EVENTS, () -> 1);
+    private final RecordDecoder<IdentityEvent> decoder =
+            RecordDecoder.lenient(Topics.IDENTITY_EVENTS, () -> 1);
     private final Supplier<S> empty;
     private final BiConsumer<S, IdentityEvent> fold;
     private @Nullable S state;
@@ -40,9 +41,14 @@ public final class IdentityReplay<S> {
     public static LogReader reader(KafkaAccess kafka) {
         LogReader reader =
                 LogReader.history(
-                        new KafkaAccess(kafka.brokers(), kafka.properties(), null).withShortTimeout(),
+                        new KafkaAccess(kafka.brokers(), kafka.properties(), null)
+                                .withShortTimeout(),
                         "the identities",
-                        Map.of(ArchiveFallback.RESET, ArchiveFallback.DIVERGENCE, "fetch.max.wait.ms", KafkaAccess.FOLLOW_WAIT_MS));
+                        Map.of(
+                                ArchiveFallback.RESET,
+                                ArchiveFallback.DIVERGENCE,
+                                "fetch.max.wait.ms",
+                                KafkaAccess.FOLLOW_WAIT_MS));
         reader.requireComplete(_ -> true);
         return reader;
     }
@@ -52,10 +58,13 @@ public final class IdentityReplay<S> {
      *
      * @throws LogGapException if the topic is truncated meanwhile
      */
-    public static <S> IdentityReplay<S> read(LogReader reader, Supplier<S> empty, BiConsumer<S, IdentityEvent> fold) {
+    public static <S> IdentityReplay<S> read(
+            LogReader reader, Supplier<S> empty, BiConsumer<S, IdentityEvent> fold) {
         List<TopicPartition> partitions = reader.partitions(Topics.IDENTITY_EVENTS.name());
         if (partitions.isEmpty()) {
-            throw new IllegalStateException("there is no topic %s; run 'cyxcloud topics create'".formatted(Topics.IDENTITY_EVENTS));
+            throw new IllegalStateException(
+                    "there is no topic %s; run 'cyxcloud topics create'"
+                            .formatted(Topics.IDENTITY_EVENTS));
         }
         reader.assign(partitions);
         reader.seek(reader.beginningOffsets(partitions));
@@ -79,7 +88,9 @@ public final class IdentityReplay<S> {
 
     /** Returns the {@link #state}, or throws {@link IllegalStateException}. */
     public S requireState() {
-        return state().orElseThrow(() -> new IllegalStateException(Topics.IDENTITY_EVENTS + " is truncated, and has no complete snapshot"));
+        return state().orElseThrow(() ->
+                new IllegalStateException(
+                        Topics.IDENTITY_EVENTS + " is truncated, and has no complete snapshot"));
     }
 
     private void apply(IdentityEvent event) {
@@ -95,7 +106,8 @@ public final class IdentityReplay<S> {
     private void restate(IdentitiesRestated page) {
         S partial = page.from().isEmpty() ? empty.get() : page.from().equals(next) ? state : null;
         if (partial != null) {
-            page.events().forEach(event -> fold.accept(partial, CODEC.decodeExactly(event.toArray())));
+            page.events()
+                    .forEach(event -> fold.accept(partial, CODEC.decodeExactly(event.toArray())));
         }
         state = partial;
         next = page.next();

@@ -125,7 +125,10 @@ public final class RecordCursor implements AutoCloseable {
 
     /** Returns whether a record is the first padding that a restore wrote for truncated records. */
     static boolean replacesOrigin(ConsumerRecord<byte[], byte[]> record) {
-        return record.offset() == 0 && record.timestamp() == 0 && record.value() != null && record.value().length == 0;
+        return record.offset() == 0
+                && record.timestamp() == 0
+                && record.value() != null
+                && record.value().length == 0;
     }
 
     /** Returns whether an offset precedes the partition's first offset. */

@@ -4,9 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * The topics whose records are archived before they are truncated from Kafka.
- */
+/** The topics whose records are archived before they are truncated from Kafka. */
 public final class ArchivedTopics {
     public static final List<Topic<?>> ALL =
             List.of(
@@ -22,7 +20,8 @@ public final class ArchivedTopics {
                     Topics.CLUSTER_MAP,
                     Topics.REPAIR_COMMANDS,
                     Topics.REPAIR_EVENTS,
-                    Topics.IDENTITY_COMMANDS, Topics.IDENTITY_EVENTS,
+                    Topics.IDENTITY_COMMANDS,
+                    Topics.IDENTITY_EVENTS,
                     Topics.NOTIFICATIONS,
                     Topics.ACCESS_LOG,
                     Topics.USAGE_EVENTS,
@@ -33,7 +32,9 @@ public final class ArchivedTopics {
     private static final Set<Topic<?>> NEVER_EXPIRING =
             Set.of(
                     Topics.BUCKET_EVENTS,
-                    Topics.DISK_EVENTS, Topics.IDENTITY_EVENTS, Topics.USAGE_EVENTS,
+                    Topics.DISK_EVENTS,
+                    Topics.IDENTITY_EVENTS,
+                    Topics.USAGE_EVENTS,
                     Topics.SETTLEMENT_EVENTS);
 
     /**

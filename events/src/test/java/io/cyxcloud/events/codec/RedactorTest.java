@@ -29,7 +29,8 @@ class RedactorTest {
                     "CustomerKeyEncryption.salt",
                     "DeleteAnnotation.name",
                     "EncryptedSecret.ciphertext",
-                    "IdentitiesRestated.events", "Inline.ciphertext",
+                    "IdentitiesRestated.events",
+                    "Inline.ciphertext",
                     "KmsEncryption.context",
                     "NotifiedAnnotation.etag",
                     "NotifiedAnnotation.name",
@@ -73,7 +74,8 @@ class RedactorTest {
                 List.of(
                         Topics.OBJECT_COMMANDS,
                         Topics.OBJECT_EVENTS,
-                        Topics.IDENTITY_COMMANDS, Topics.IDENTITY_EVENTS,
+                        Topics.IDENTITY_COMMANDS,
+                        Topics.IDENTITY_EVENTS,
                         Topics.NOTIFICATIONS)) {
             check(topic, any);
         }

@@ -1,11 +1,11 @@
 package io.cyxcloud.admin.api;
 
-import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.backup.checkpoint.FoldCommits;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.jobs.engine.JobSecrets;
 import io.cyxcloud.machine.disk.RunDirectory;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
@@ -95,7 +95,14 @@ public final class AdminCluster implements AutoCloseable {
                                 root.accessKey(), root.secret(), RootCredentials.OWNER_ID, "root"),
                         new SecretCipher(process.keys(config)));
         return process.shared(
-                        IdentityFollower.class, () -> new IdentityFollower(process.kafka(), users, () -> FoldCommits.awaitEvents(process.kafka(), AggregateKind.IDENTITY)))
+                        IdentityFollower.class,
+                        () ->
+                                new IdentityFollower(
+                                        process.kafka(),
+                                        users,
+                                        () ->
+                                                FoldCommits.awaitEvents(
+                                                        process.kafka(), AggregateKind.IDENTITY)))
                 .credentials();
     }
 

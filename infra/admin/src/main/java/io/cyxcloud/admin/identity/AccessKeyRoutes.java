@@ -1,6 +1,5 @@
 package io.cyxcloud.admin.identity;
 
-import io.cyxcloud.s3.identity.IdentityFollower;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.api.Endpoint;
@@ -11,19 +10,15 @@ import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.SetAccessKeyStatus;
-import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
-import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
 import io.cyxcloud.events.identity.IdentityLimits;
 import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.events.identity.UserRow;
-import io.cyxcloud.events.log.EventTail;
-import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.identity.AccessKeyPair;
+import io.cyxcloud.s3.identity.IdentityFollower;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -187,9 +182,14 @@ record AccessKeyRoutes(Identities identities) {
 
     /** Reads the log, because a user's row is too small for the policies of all its keys. */
     private UserApi.KeyPolicy policy(String accessKey) throws IOException, InterruptedException {
-String policy = IdentityFollower.readOnce(identities.cluster().context().kafka()).all().stream()
-   .filter(key -> key.accessKey().equals(accessKey)).findFirst()
-   .orElseThrow(() -> AdminException.notFound("there is no access key " + accessKey)).limits().policy();
+        String policy =
+                IdentityFollower.readOnce(identities.cluster().context().kafka()).all().stream()
+                        .filter(key -> key.accessKey().equals(accessKey))
+                        .findFirst()
+                        .orElseThrow(() ->
+                                AdminException.notFound("there is no access key " + accessKey))
+                        .limits()
+                        .policy();
         return new UserApi.KeyPolicy(policy.isEmpty() ? null : policy);
     }
 

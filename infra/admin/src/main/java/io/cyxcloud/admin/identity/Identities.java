@@ -132,7 +132,8 @@ record Identities(AdminCluster cluster) {
                                     + (detail.endsWith("is attached")
                                             ? ": detach it first"
                                             : ": delete them first"));
-case LIMIT_EXCEEDED -> AdminException.conflict(detail + ", which is the limit: delete one first");
+            case LIMIT_EXCEEDED ->
+                    AdminException.conflict(detail + ", which is the limit: delete one first");
             case INVALID_INPUT -> AdminException.invalid(detail);
         };
     }

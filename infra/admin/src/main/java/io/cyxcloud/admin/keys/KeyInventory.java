@@ -1,10 +1,7 @@
 package io.cyxcloud.admin.keys;
 
-import io.cyxcloud.s3.identity.IdentityFollower;
 import io.cyxcloud.events.job.JobRow;
-import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.jobs.engine.JobSecrets;
@@ -12,8 +9,8 @@ import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.KeyUse;
 import io.cyxcloud.placement.api.query.MetadataResponse.KeyUsesResponse;
-import io.cyxcloud.s3.auth.core.AccessKeys;
 import io.cyxcloud.s3.auth.core.AccessKeys.StoredKey;
+import io.cyxcloud.s3.identity.IdentityFollower;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +66,7 @@ public final class KeyInventory {
 
     /** Returns the access keys whose secrets need one of the versions. */
     List<StoredKey> secrets() {
-return IdentityFollower.readOnce(kafka).all().stream()
+        return IdentityFollower.readOnce(kafka).all().stream()
                 .filter(key -> kekIds.contains(key.secret().key().kekId()))
                 .toList();
     }

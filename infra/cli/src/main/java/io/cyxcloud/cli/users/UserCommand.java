@@ -8,7 +8,6 @@ import io.cyxcloud.cli.options.QuotaOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.value.Quota;
-import io.cyxcloud.runtime.config.ByteSize;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.cyxcloud.backup.archive.ArchiveExpiry;
 import io.cyxcloud.backup.archive.ArchiveReaders;
 import io.cyxcloud.backup.archive.ArchiveWriter;
@@ -83,6 +82,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -549,7 +549,8 @@ class ArchiveIT {
                 -1);
     }
 
-    private record FailingAfterCreate(BackupStore store, AtomicInteger listings) implements BackupStore {
+    private record FailingAfterCreate(BackupStore store, AtomicInteger listings)
+            implements BackupStore {
         @Override
         public Optional<byte[]> find(String name) throws IOException {
             return store.find(name);
@@ -564,7 +565,7 @@ class ArchiveIT {
         @Override
         public List<String> list(String prefix) throws IOException {
             listings.incrementAndGet();
-return store.list(prefix);
+            return store.list(prefix);
         }
 
         @Override

@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import org.apache.kafka.common.errors.OffsetOutOfRangeException;
-import org.apache.kafka.clients.admin.RecordsToDelete;
-import io.cyxcloud.events.log.RecordCursor;
-import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.backup.restore.LogWriter;
-import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.admin.status.LogRedundancyReader;
 import io.cyxcloud.admin.status.core.LogRedundancy;
+import io.cyxcloud.backup.restore.LogWriter;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.RecordCursor;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.kafka.broker.BrokerDirectory;
 import io.cyxcloud.kafka.broker.CommitMarks;
@@ -55,6 +53,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -62,6 +61,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.IntegerSerializer;
@@ -199,7 +199,10 @@ class LogReplicasIT {
                 LogWriter writer = new LogWriter(access, admin, progress::add)) {
             writer.startAt(Map.of(new TopicPartition(Topics.AUDIT.name(), 0), HIGH_OFFSET));
             writer.finish();
-            var used = Map.of(new TopicPartition(TOPIC, 0), RecordsToDelete.beforeOffset(-HIGH_OFFSET));
+            var used =
+                    Map.of(
+                            new TopicPartition(TOPIC, 0),
+                            RecordsToDelete.beforeOffset(-HIGH_OFFSET));
             assertThatThrownBy(() -> admin.deleteRecords(used).all().get())
                     .hasCauseInstanceOf(OffsetOutOfRangeException.class);
         }

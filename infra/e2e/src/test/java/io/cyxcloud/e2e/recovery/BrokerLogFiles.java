@@ -2,10 +2,6 @@ package io.cyxcloud.e2e.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.record.MemoryRecords;
-import org.apache.kafka.common.record.SimpleRecord;
 import io.cyxcloud.events.codec.RecordMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,6 +15,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 
 /** Cuts the tail off a stopped broker's partitions. The tail must lie in one segment. */
 final class BrokerLogFiles {
@@ -75,12 +75,25 @@ final class BrokerLogFiles {
     /** Continues each partition of these topics with a padding record at a later offset. */
     void continueAt(long offset, String... topics) throws IOException {
         for (Path segment : sizes(topics).keySet()) {
-            String topic = segment.resolveSibling("").getFileName().toString().replaceAll("-\\d+$", "");
-            String epoch = Files.readAllLines(segment.resolveSibling("leader-epoch-checkpoint")).getLast().split(" ", -1)[0];
+            String topic =
+                    segment.resolveSibling("").getFileName().toString().replaceAll("-\\d+$", "");
+            String epoch =
+                    Files.readAllLines(segment.resolveSibling("leader-epoch-checkpoint"))
+                            .getLast()
+                            .split(" ", -1)[0];
             byte[] empty = {};
-            var padding = new SimpleRecord(System.currentTimeMillis(), empty, empty, RecordMarker.of(topic, empty).toArray());
-            var batch = MemoryRecords.withRecords(offset, Compression.NONE, Integer.parseInt(epoch), padding);
-            Files.write(segment.resolveSibling("%020d.log".formatted(offset)), Utils.toArray(batch.buffer()));
+            var padding =
+                    new SimpleRecord(
+                            System.currentTimeMillis(),
+                            empty,
+                            empty,
+                            RecordMarker.of(topic, empty).toArray());
+            var batch =
+                    MemoryRecords.withRecords(
+                            offset, Compression.NONE, Integer.parseInt(epoch), padding);
+            Files.write(
+                    segment.resolveSibling("%020d.log".formatted(offset)),
+                    Utils.toArray(batch.buffer()));
         }
         var _ = Files.deleteIfExists(directory.resolve(".kafka_cleanshutdown"));
     }

@@ -9,6 +9,7 @@ import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.LogExport;
 import io.cyxcloud.backup.format.SampleExport;
 import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.backup.restore.LogWriter;
 import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.IntegrityView;
@@ -24,16 +25,20 @@ import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.testkit.cluster.TestBroker;
 import io.cyxcloud.tools.restore.LogRecovery;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Headers;
@@ -113,6 +118,7 @@ class LogImportIT {
                                     .get())
                     .containsOnly(
                             Map.entry(new TopicPartition(events, 0), new OffsetAndMetadata(8)));
+            assertPadsIfTheBrokerCannotSkip(admin);
         }
         assertThatThrownBy(() -> restore(root()))
                 .isInstanceOf(OperatorException.class)
@@ -145,6 +151,32 @@ class LogImportIT {
             assertThatThrownBy(link::awaitTopics)
                     .hasMessageContaining("a recovery of the log has not finished");
         }
+    }
+
+    /** Our broker leaves the lowest offset to Kafka, which rejects it like any negative one. */
+    private void assertPadsIfTheBrokerCannotSkip(Admin admin) throws InterruptedException {
+        TopicPartition unused = new TopicPartition(Topics.AUDIT.name(), 0);
+        AtomicBoolean isSkip = new AtomicBoolean(true);
+        InvocationHandler handler =
+                (_, method, arguments) ->
+                        isSkip.getAndSet(false)
+                                ? admin.deleteRecords(
+                                        Map.of(
+                                                unused,
+                                                RecordsToDelete.beforeOffset(Long.MIN_VALUE)))
+                                : method.invoke(admin, arguments);
+        var external =
+                (Admin)
+                        Proxy.newProxyInstance(
+                                Admin.class.getClassLoader(),
+                                new Class<?>[] {Admin.class},
+                                handler);
+        List<String> progress = new ArrayList<>();
+        try (LogWriter writer = new LogWriter(broker.access(), external, progress::add)) {
+            writer.startAt(Map.of(unused, 50_000L));
+            writer.finish();
+        }
+        assertThat(progress.getLast()).startsWith("padded %,d of".formatted(50_000));
     }
 
     private LogRecovery.Report restore(BackupStore source) throws Exception {

@@ -3,16 +3,13 @@ package io.cyxcloud.e2e.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.cyxcloud.placement.runtime.AggregateKind;
-import io.cyxcloud.backup.checkpoint.FoldCommits;
-import io.cyxcloud.events.identity.IdentityEvent;
-import io.cyxcloud.events.identity.IdentityCommand;
-import io.cyxcloud.events.identity.Entity;
-import java.util.UUID;
-import io.cyxcloud.events.value.CommandId;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.backup.checkpoint.FoldCommits;
 import io.cyxcloud.e2e.support.GarbageChecker;
 import io.cyxcloud.e2e.support.VerifyRunner;
+import io.cyxcloud.events.identity.Entity;
+import io.cyxcloud.events.identity.IdentityCommand;
+import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.integrity.IntegrityEvent.LogDiverged;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileStarted;
 import io.cyxcloud.events.integrity.IntegrityState;
@@ -26,6 +23,8 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SeparateRoles;
@@ -41,6 +40,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -241,7 +241,13 @@ class LostTailIT {
     @Order(6)
     void anOldTruncatedLogIsReconciledFromItsCheckpoint() throws Exception {
         cluster.close();
-        files.continueAt(10_000_000_000L, "cyx.object-commands", "cyx.object-events", "cyx.stream-events", "cyx.placements", "cyx.shard-events");
+        files.continueAt(
+                10_000_000_000L,
+                "cyx.object-commands",
+                "cyx.object-events",
+                "cyx.stream-events",
+                "cyx.placements",
+                "cyx.shard-events");
         startCluster(true);
         run(0, "user", "create", "bob", "--tenant");
         JsonNode kept = Json.MAPPER.readTree(run(0, "user", "key", "create", "bob", "--json"));
@@ -273,7 +279,9 @@ class LostTailIT {
 
         assertThat(run(1, "recover", "--yes"))
                 .contains("the backup has records that cyx.object-commands");
-        assertThat(reconcile("--accept-loss")).contains("continuing from checkpoint ").containsPattern("padded \\d{1,3} of \\d{1,3} offsets");
+        assertThat(reconcile("--accept-loss"))
+                .contains("continuing from checkpoint ")
+                .containsPattern("padded \\d{1,3} of \\d{1,3} offsets");
         assertAllHave(OTHER_BYTES);
         assertIdentitiesComeFromASnapshot(kept, revoked);
         run(0, "log", "checkpoint");
@@ -291,10 +299,14 @@ class LostTailIT {
             for (int i = 0; i < 20; i++) {
                 CommandId id = new CommandId(UUID.randomUUID());
                 Entity policy = Entity.policy("large");
-                IdentityCommand command = i % 2 == 0
-                    ? new IdentityCommand.CreateEntity(id, policy, "0".repeat(64), "", "x".repeat(20_000), 1)
-                    : new IdentityCommand.DeleteEntity(id, policy, 1);
-                var _ = log.append(Topics.IDENTITY_COMMANDS, RecordKeys.ofText("large"), command).get();
+                IdentityCommand command =
+                        i % 2 == 0
+                                ? new IdentityCommand.CreateEntity(
+                                        id, policy, "0".repeat(64), "", "x".repeat(20_000), 1)
+                                : new IdentityCommand.DeleteEntity(id, policy, 1);
+                var _ =
+                        log.append(Topics.IDENTITY_COMMANDS, RecordKeys.ofText("large"), command)
+                                .get();
             }
         }
         FoldCommits.awaitEvents(kafka(), AggregateKind.IDENTITY);
@@ -304,7 +316,8 @@ class LostTailIT {
         List<IdentityEvent> events = new ArrayList<>();
         read(Topics.IDENTITY_EVENTS, (_, _, event) -> events.add(event));
         assertThat(events.getFirst()).isInstanceOf(IdentityEvent.IdentitiesRestated.class);
-        await("the gateway to know the key").until(() -> errorOf(kept), Set.of("NoSuchBucket", "AccessDenied")::contains);
+        await("the gateway to know the key")
+                .until(() -> errorOf(kept), Set.of("NoSuchBucket", "AccessDenied")::contains);
         assertThat(errorOf(revoked)).isEqualTo("InvalidAccessKeyId");
     }
 

@@ -23,7 +23,9 @@ final class ExtendedBroker extends kafka.server.BrokerServer {
     static void install(KafkaRaftServer server) {
         // This gauge would keep reporting the replaced broker.
         KafkaYammerMetrics.defaultRegistry()
-                .removeMetric(KafkaYammerMetrics.getMetricName("kafka.server", "KafkaServer", "BrokerState"));
+                .removeMetric(
+                        KafkaYammerMetrics.getMetricName(
+                                "kafka.server", "KafkaServer", "BrokerState"));
         var shared = (SharedServer) KafkaFields.read(KafkaRaftServer.class, "sharedServer", server);
         var broker = Option.apply(new ExtendedBroker(shared, () -> null));
         KafkaFields.write(KafkaRaftServer.class, "broker", server, broker);

@@ -213,6 +213,7 @@ final class JournaledLog extends UnifiedLog {
     @Override
     public void truncateFullyAndStartAt(long offset, Optional<Long> startOffset) {
         journal.release(file());
+        OffsetSkip.replaceEmptySegment(this, offset);
         super.truncateFullyAndStartAt(offset, startOffset);
         markDurable();
     }

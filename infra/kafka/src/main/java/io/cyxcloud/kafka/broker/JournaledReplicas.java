@@ -1,14 +1,9 @@
 package io.cyxcloud.kafka.broker;
 
-import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
-import org.jspecify.annotations.Nullable;
-import scala.jdk.javaapi.CollectionConverters;
-import scala.runtime.BoxedUnit;
-import scala.Function1;
-import java.util.HashMap;
 import io.cyxcloud.events.log.KafkaFields;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import kafka.cluster.Partition;
@@ -20,6 +15,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicsDelta;
@@ -30,8 +26,12 @@ import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.LeaderHwChange;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
+import org.jspecify.annotations.Nullable;
+import scala.Function1;
 import scala.Option;
 import scala.Tuple2;
+import scala.jdk.javaapi.CollectionConverters;
+import scala.runtime.BoxedUnit;
 
 /**
  * Gives every partition of a broker a {@link JournaledLog}. Kafka 4.2.2 has no factory for logs, so
@@ -44,7 +44,8 @@ final class JournaledReplicas extends ReplicaManager {
 
     /** Takes over the parts of the manager that a starting broker has just created. */
     @SuppressWarnings("unchecked") // the field's declared type
-    JournaledReplicas(kafka.server.BrokerServer broker, ReplicaManager unused, @Nullable Journal journal) {
+    JournaledReplicas(
+            kafka.server.BrokerServer broker, ReplicaManager unused, @Nullable Journal journal) {
         Map<TopicPartition, UnifiedLog> logs = logsOf(unused.logManager());
         unused.removeMetrics();
         super(
@@ -114,12 +115,16 @@ final class JournaledReplicas extends ReplicaManager {
     }
 
     @Override
-    public void deleteRecords(long timeoutMs, scala.collection.Map<TopicPartition, Object> requested,
-            Function1<scala.collection.Map<TopicPartition, DeleteRecordsPartitionResult>, BoxedUnit> respond,
+    public void deleteRecords(
+            long timeoutMs,
+            scala.collection.Map<TopicPartition, Object> requested,
+            Function1<scala.collection.Map<TopicPartition, DeleteRecordsPartitionResult>, BoxedUnit>
+                    respond,
             boolean allowsInternal) {
         Map<TopicPartition, Object> offsets = new HashMap<>(CollectionConverters.asJava(requested));
         offsets.replaceAll((name, offset) -> OffsetSkip.apply(this, name, (Long) offset));
-        super.deleteRecords(timeoutMs, CollectionConverters.asScala(offsets), respond, allowsInternal);
+        super.deleteRecords(
+                timeoutMs, CollectionConverters.asScala(offsets), respond, allowsInternal);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.log.KafkaFields;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import kafka.cluster.Partition;
 import kafka.server.ReplicaManager;
@@ -40,21 +41,32 @@ final class OffsetSkip {
     private static boolean skip(UnifiedLog log, long offset) {
         synchronized (KafkaFields.read(UnifiedLog.class, "lock", log)) {
             if (log.logEndOffset() == 0 && log.config().delete) {
-                try {
-                    // Kafka would create the new segment first. After a crash, two segments or a
-                    // commit mark without its segment would look like lost records.
-                    log.activeSegment().changeFileSuffixes("", LogFileUtils.DELETED_FILE_SUFFIX);
-                    DurableFiles.sync(log.dir().toPath());
-                    Files.createFile(LogFileUtils.logFile(log.dir(), offset).toPath());
-                    DurableFiles.sync(log.dir().toPath());
-                } catch (IOException e) {
-                    String reason = "cannot create a segment in " + log.dir();
-                    log.logDirFailureChannel().maybeAddOfflineLogDir(log.parentDir(), reason, e);
-                    throw new KafkaStorageException(reason, e);
-                }
+                replaceEmptySegment(log, offset);
                 log.truncateFullyAndStartAt(offset, Optional.empty());
             }
             return log.logStartOffset() == offset;
+        }
+    }
+
+    /**
+     * Prepares the files of an unused log for a new start. Kafka would create the new segment
+     * first, and not sync it. After a crash, two segments or a commit mark without its segment
+     * would look like lost records.
+     */
+    static void replaceEmptySegment(UnifiedLog log, long offset) {
+        Path next = LogFileUtils.logFile(log.dir(), offset).toPath();
+        if (log.logEndOffset() > 0 || Files.exists(next)) {
+            return;
+        }
+        try {
+            log.activeSegment().changeFileSuffixes("", LogFileUtils.DELETED_FILE_SUFFIX);
+            DurableFiles.sync(log.dir().toPath());
+            Files.createFile(next);
+            DurableFiles.sync(log.dir().toPath());
+        } catch (IOException e) {
+            String reason = "cannot create " + next;
+            log.logDirFailureChannel().maybeAddOfflineLogDir(log.parentDir(), reason, e);
+            throw new KafkaStorageException(reason, e);
         }
     }
 }

@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.kafka.broker.CommitMarks;
 import io.cyxcloud.kafka.broker.MetadataLog;
 import io.cyxcloud.kafka.recovery.ReplicaRecovery.IncompleteException;
 import io.cyxcloud.kafka.recovery.ReplicaRecovery.Peer;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.testkit.FileDamage;
 import io.cyxcloud.testkit.Repetitions;
 import io.cyxcloud.testkit.Seeds;
@@ -94,15 +94,16 @@ class ReplicaRecoveryTest {
         }
     }
 
-    /** The leader has no segment or the new one, and a follower may have both. */
+    /** Each replica has its old segment, none or the new one. The leader comes first. */
     @Test
     void aCrashWhileAnEmptyPartitionSkipsOffsetsIsNoLoss() throws IOException {
         long high = 10_000_000_000L;
         for (List<List<Long>> bases :
-                List.of(List.of(List.<Long>of(), List.of(0L), List.of(0L)),
+                List.of(
+                        List.of(List.<Long>of(), List.of(0L), List.of(0L)),
                         List.of(List.of(high), List.of(0L), List.of(0L)),
-                        List.of(List.of(high), List.of(0L, high), List.of(0L)),
-                        List.of(List.of(high), List.of(0L, high), List.of(0L, high)))) {
+                        List.of(List.of(high), List.<Long>of(), List.of(0L)),
+                        List.of(List.of(high), List.of(high), List.<Long>of()))) {
             for (int first = 0; first < 3; first++) {
                 create(false);
                 for (int i = 0; i < 3; i++) {

@@ -93,7 +93,8 @@ public final class LogPermissions {
                     client().read(Topics.CLUSTER_MAP, Topics.LOG_INTEGRITY, Topics.IDENTITY_EVENTS)
                             .write(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS)
                             .write(Topics.IDENTITY_COMMANDS, Topics.PLACEMENTS, Topics.SHARD_EVENTS)
-                            .write(Topics.ROLE_REPORTS).add(GROUP, Scope.EXACT, "cyx-placement", DESCRIBE)
+                            .write(Topics.ROLE_REPORTS)
+                            .add(GROUP, Scope.EXACT, "cyx-placement", DESCRIBE)
                             .any(CLUSTER, IDEMPOTENT_WRITE, DESCRIBE);
             case REPAIR ->
                     client().read(Topics.CLUSTER_MAP, Topics.HEARTBEATS)

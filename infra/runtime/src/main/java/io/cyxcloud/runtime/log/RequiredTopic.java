@@ -1,6 +1,5 @@
 package io.cyxcloud.runtime.log;
 
-import io.cyxcloud.events.identity.IdentityLimits;
 import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.LoggedSchemas;
 import io.cyxcloud.events.topic.ArchivedTopics;

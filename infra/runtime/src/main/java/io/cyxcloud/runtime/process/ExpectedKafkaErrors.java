@@ -27,7 +27,8 @@ public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
                                     .contains("Could not find offset index file");
                     // An external Kafka cannot skip offsets, so a restore pads them.
                     case "org.apache.kafka.clients.admin.internals.DeleteRecordsHandler" ->
-                            String.valueOf(event.getFormattedMessage()).contains("OFFSET_OUT_OF_RANGE");
+                            String.valueOf(event.getFormattedMessage())
+                                    .contains("OFFSET_OUT_OF_RANGE");
                     default -> false;
                 };
         return expected ? FilterReply.DENY : FilterReply.NEUTRAL;

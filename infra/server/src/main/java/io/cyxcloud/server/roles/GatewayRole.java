@@ -1,6 +1,5 @@
 package io.cyxcloud.server.roles;
 
-import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.backup.checkpoint.FoldCommits;
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.integrity.Alert;
@@ -24,6 +23,7 @@ import io.cyxcloud.machine.log.BrokerDiskGate;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.client.IdentityClient;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.config.sections.ConsoleSection;
@@ -190,7 +190,11 @@ final class GatewayRole {
                                 TlsSection.files(config.tls()),
                                 context.foregroundLog(),
                                 IDENTITIES_DEADLINE));
-        parts.add(new IdentityFollower(context.kafka(), credentials, () -> FoldCommits.awaitEvents(context.kafka(), AggregateKind.IDENTITY)));
+        parts.add(
+                new IdentityFollower(
+                        context.kafka(),
+                        credentials,
+                        () -> FoldCommits.awaitEvents(context.kafka(), AggregateKind.IDENTITY)));
         GatewayMeters meters = new GatewayMeters(parts.add(context.meters()));
         RequestListener listener =
                 context.traces()

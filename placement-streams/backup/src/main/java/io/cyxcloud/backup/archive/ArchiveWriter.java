@@ -1,6 +1,5 @@
 package io.cyxcloud.backup.archive;
 
-import java.util.concurrent.ConcurrentHashMap;
 import io.cyxcloud.backup.archive.core.SegmentIndex;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.events.integrity.IntegrityState;
@@ -18,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;

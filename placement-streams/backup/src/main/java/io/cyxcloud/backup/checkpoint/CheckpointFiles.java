@@ -216,7 +216,9 @@ final class CheckpointFiles implements AutoCloseable {
         if (identity != null) {
             TopicPartition events = topics.of(Topics.IDENTITY_EVENTS).getFirst();
             long end = ends.getOrDefault(events, 0L);
-            need.accept(events, new IdentityStart(identity.offset()).find(context.kafka(), events, end));
+            need.accept(
+                    events,
+                    new IdentityStart(identity.offset()).find(context.kafka(), events, end));
         }
 
         Map<TopicPartition, Long> starts = topics.offsets().startOffsets(ends.keySet());

@@ -1,24 +1,25 @@
 package io.cyxcloud.backup.checkpoint;
 
-import io.cyxcloud.placement.runtime.EventIds;
-import io.cyxcloud.events.log.RecordCursor;
-import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.codec.Decoded;
 import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.IdentitiesRestated;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.RecordCursor;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.runtime.EventIds;
 import java.time.Duration;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds the first identity event that readers need: the first page of the last complete snapshot.
- * A snapshot after the checkpoint's anchor does not count, because a reconciliation drops it. Not
+ * Finds the first identity event that readers need: the first page of the last complete snapshot. A
+ * snapshot after the checkpoint's anchor does not count, because a reconciliation drops it. Not
  * thread-safe.
  */
 final class IdentityStart {
-    private final RecordDecoder<IdentityEvent> decoder = RecordDecoder.strict(Topics.IDENTITY_EVENTS);
+    private final RecordDecoder<IdentityEvent> decoder =
+            RecordDecoder.strict(Topics.IDENTITY_EVENTS);
     private final long applied;
     private String next = "";
     private long firstPage;
@@ -44,7 +45,8 @@ final class IdentityStart {
 
     void accept(ConsumerRecord<byte[], byte[]> record) {
         long command = EventIds.sourceOffset(record.headers());
-        if (command >= 0 && command <= applied
+        if (command >= 0
+                && command <= applied
                 && decoder.classify(record) instanceof Decoded.Valid<IdentityEvent> valid
                 && valid.value() instanceof IdentitiesRestated page) {
             if (page.from().isEmpty()) {

@@ -1,10 +1,9 @@
 package io.cyxcloud.backup.restore;
 
-import org.apache.kafka.common.errors.RetriableException;
-import java.util.HashMap;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.runtime.log.AdminFutures;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -24,11 +23,12 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 
 /**
- * Moves the beginning of empty partitions to given offsets. Our brokers skip all but the last offset
- * before it. Other brokers cannot set an offset, so this appends a padding record for each and
- * deletes them again, with one producer per core. Blocking.
+ * Moves the beginning of empty partitions to given offsets. Our brokers skip all but the last
+ * offset before it. Other brokers cannot set an offset, so this appends a padding record for each
+ * and deletes them again, with one producer per core. Blocking.
  */
 final class Padding {
     /** The offsets between two deletions. They take about 100 MB on a broker. */
@@ -63,13 +63,16 @@ final class Padding {
             Consumer<String> progress)
             throws InterruptedException {
         Map<TopicPartition, Long> skipped = skip(admin, offsets);
-Padding padding = new Padding(kafka, admin, skipped);
+        Padding padding = new Padding(kafka, admin, skipped);
         Queue<Map.Entry<TopicPartition, Long>> longestFirst =
                 offsets.entrySet().stream()
                         .filter(entry -> entry.getValue() > 0)
                         .sorted(Map.Entry.<TopicPartition, Long>comparingByValue().reversed())
                         .collect(Collectors.toCollection(ConcurrentLinkedQueue::new));
-        long total = longestFirst.stream().mapToLong(one -> one.getValue() - skipped.getOrDefault(one.getKey(), 0L)).sum();
+        long total =
+                longestFirst.stream()
+                        .mapToLong(one -> one.getValue() - skipped.getOrDefault(one.getKey(), 0L))
+                        .sum();
         int count =
                 Math.min(
                         longestFirst.size(),
@@ -132,7 +135,9 @@ Padding padding = new Padding(kafka, admin, skipped);
         KafkaProducer<byte[], byte[]> producer = LogWriter.producer(kafka);
         try {
             for (var next = partitions.poll(); next != null; next = partitions.poll()) {
-                for (long at = skipped.getOrDefault(next.getKey(), 0L); at < next.getValue(); at += ROUND_OFFSETS) {
+                for (long at = skipped.getOrDefault(next.getKey(), 0L);
+                        at < next.getValue();
+                        at += ROUND_OFFSETS) {
                     long end = Math.min(next.getValue(), at + ROUND_OFFSETS);
                     append(producer, next.getKey(), at, end);
                     var before = Map.of(next.getKey(), RecordsToDelete.beforeOffset(end));

@@ -1,15 +1,11 @@
 package io.cyxcloud.placement.identity;
 
-import java.util.ArrayList;
 import io.cyxcloud.events.codec.RecordDecoder;
-import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityRejection;
 import io.cyxcloud.events.identity.IdentityReply;
-import io.cyxcloud.events.identity.IdentityReply.EntityDone;
 import io.cyxcloud.events.identity.IdentityReply.IdentityRejected;
-import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.identity.core.EntityDecider;
 import io.cyxcloud.placement.identity.core.IdentityDecider;
@@ -20,6 +16,7 @@ import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.OutputTopic;
 import io.cyxcloud.placement.runtime.core.Decision;
 import io.cyxcloud.placement.store.Rows;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -63,19 +60,17 @@ public final class IdentityAggregate implements Aggregate<IdentityReply> {
                             IdentityDecider.decide(tables.load(typed), typed);
                     case IdentityCommand.ForEntity typed ->
                             EntityDecider.decide(tables.load(typed), typed);
-};
+                };
         List<IdentityEvent> events = new ArrayList<>(decision.events());
         if (!events.isEmpty()) {
             tables.snapshots().duePage().ifPresent(events::addFirst);
         }
-        Runnable store = () -> {
+        Runnable store =
+                () -> {
                     events.forEach(tables::store);
                     tables.recordDecision(at.offset(), command.commandId(), decision.reply());
                 };
         return new Change<>(
-                command.commandId(),
-                decision.reply(),
-                store,
-                () -> EVENTS.events(events, at));
+                command.commandId(), decision.reply(), store, () -> EVENTS.events(events, at));
     }
 }

@@ -3,13 +3,10 @@ package io.cyxcloud.placement.identity;
 import static io.cyxcloud.events.identity.IdentityEvent.IdentitiesRestated.subjectOfKey;
 import static java.util.Objects.requireNonNull;
 
-import io.cyxcloud.placement.store.StoreKeys;
-import io.cyxcloud.placement.store.Rows;
-import io.cyxcloud.events.identity.IdentityEvent;
-import io.cyxcloud.events.identity.EntityKind;
-import io.cyxcloud.events.identity.Entity;
-import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.identity.Entity;
+import io.cyxcloud.events.identity.EntityKind;
+import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyStatusChanged;
@@ -20,6 +17,9 @@ import io.cyxcloud.events.identity.IdentityEvent.SecretRewrapped;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -81,7 +81,9 @@ final class IdentitySnapshots {
     void store(IdentityEvent event) {
         switch (event) {
             case IdentitiesRestated page -> {
-                rows.putBytes(IdentityKeys.snapshot(NEXT_SUBJECT), page.next().getBytes(StandardCharsets.UTF_8));
+                rows.putBytes(
+                        IdentityKeys.snapshot(NEXT_SUBJECT),
+                        page.next().getBytes(StandardCharsets.UTF_8));
                 rows.drop(IdentityKeys.snapshot(CHANGED_BYTES));
                 return;
             }
@@ -94,7 +96,9 @@ final class IdentitySnapshots {
             }
             case IdentityEvent.ForKey change -> storeKey(subjectOfKey(change.accessKey()), change);
             case EntityChanged(var id, var row, long atMs) ->
-                    put(subject(row.entity()), new EntityChanged(id, row, latestMs(row.entity(), atMs)));
+                    put(
+                            subject(row.entity()),
+                            new EntityChanged(id, row, latestMs(row.entity(), atMs)));
             case EntityDeleted(var id, var entity, long atMs) -> {
                 long deletedMs = latestMs(entity, atMs);
                 put(subject(entity), null);
@@ -109,14 +113,19 @@ final class IdentitySnapshots {
     }
 
     private void storeKey(String subject, IdentityEvent.ForKey change) {
-        var key = (AccessKeyCreated) (change instanceof AccessKeyCreated ? change : requireNonNull(find(subject)));
+        var key =
+                (AccessKeyCreated)
+                        (change instanceof AccessKeyCreated
+                                ? change
+                                : requireNonNull(find(subject)));
         switch (change) {
             case AccessKeyCreated _ -> {
                 put(subject, key);
                 add(POLICY_CHARS, key.limits().policy().length());
             }
             case AccessKeyStatusChanged set -> put(subject, key.with(key.secret(), set.status()));
-            case SecretRewrapped set -> put(subject, key.with(key.secret().rewrapped(set.key()), key.status()));
+            case SecretRewrapped set ->
+                    put(subject, key.with(key.secret().rewrapped(set.key()), key.status()));
             case AccessKeyDeleted _ -> {
                 put(subject, null);
                 add(POLICY_CHARS, -key.limits().policy().length());
@@ -126,7 +135,9 @@ final class IdentitySnapshots {
 
     /** The senders' clocks differ, and the time of the last change must not move back. */
     private long latestMs(Entity entity, long atMs) {
-        return find(subject(entity)) instanceof IdentityEvent.ForEntity last ? Math.max(last.atMs(), atMs) : atMs;
+        return find(subject(entity)) instanceof IdentityEvent.ForEntity last
+                ? Math.max(last.atMs(), atMs)
+                : atMs;
     }
 
     private static String subject(Entity entity) {
@@ -155,6 +166,8 @@ final class IdentitySnapshots {
     }
 
     private void add(String name, int amount) {
-        rows.putBytes(IdentityKeys.snapshot(name), ByteBuffer.allocate(Long.BYTES).putLong(total(name) + amount).array());
+        rows.putBytes(
+                IdentityKeys.snapshot(name),
+                ByteBuffer.allocate(Long.BYTES).putLong(total(name) + amount).array());
     }
 }

@@ -39,7 +39,6 @@ import io.cyxcloud.placement.row.AccessKeyOwnerRow;
 import io.cyxcloud.placement.row.DecisionRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.utils.Bytes;
@@ -80,7 +79,8 @@ public final class IdentityTables {
                             user(delete.name()),
                             false,
                             0,
-                            hasPolicies(Entity.user(delete.name())), 0);
+                            hasPolicies(Entity.user(delete.name())),
+                            0);
             case SetUserQuota set ->
                     new IdentityState(previousReply, user(set.name()), false, 0, false, 0);
             case CreateAccessKey create ->
@@ -88,13 +88,17 @@ public final class IdentityTables {
                             previousReply,
                             user(create.user()),
                             holder(create.accessKey()) != null,
-                            count(StoreKeys.table(IdentityKeys.ACCESS_KEYS)), false, snapshots().keyPolicyChars());
+                            count(StoreKeys.table(IdentityKeys.ACCESS_KEYS)),
+                            false,
+                            snapshots().keyPolicyChars());
             case SetAccessKeyStatus set ->
                     new IdentityState(previousReply, userOfKey(set.accessKey()), true, 0, false, 0);
             case RewrapSecret rewrap ->
-                    new IdentityState(previousReply, userOfKey(rewrap.accessKey()), true, 0, false, 0);
+                    new IdentityState(
+                            previousReply, userOfKey(rewrap.accessKey()), true, 0, false, 0);
             case DeleteAccessKey delete ->
-                    new IdentityState(previousReply, userOfKey(delete.accessKey()), true, 0, false, 0);
+                    new IdentityState(
+                            previousReply, userOfKey(delete.accessKey()), true, 0, false, 0);
         };
     }
 

@@ -1,14 +1,11 @@
 package io.cyxcloud.s3.identity;
 
 import io.cyxcloud.events.integrity.IntegrityState;
-import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.log.IdentityReplay;
-import io.cyxcloud.events.identity.IdentityEvent;
-import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.thread.BackgroundThread;
-import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.s3.auth.core.AccessKeys;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -35,8 +32,9 @@ public final class IdentityFollower implements AutoCloseable {
      *
      * @param awaitFold returns once the events of all earlier identity commands can be read
      */
-    public IdentityFollower(KafkaAccess kafka, UserCredentials credentials, BackgroundThread.Task awaitFold) {
-this.awaitFold = awaitFold;
+    public IdentityFollower(
+            KafkaAccess kafka, UserCredentials credentials, BackgroundThread.Task awaitFold) {
+        this.awaitFold = awaitFold;
         this.kafka = kafka;
         this.credentials = credentials;
         this.integrity =
@@ -76,7 +74,7 @@ this.awaitFold = awaitFold;
         do {
             try {
                 IntegrityState log = integrity.state();
-if (!log.reconciling()) { // the topic is being replaced
+                if (!log.reconciling()) { // the topic is being replaced
                     read(log.generation());
                 }
             } catch (RuntimeException e) {

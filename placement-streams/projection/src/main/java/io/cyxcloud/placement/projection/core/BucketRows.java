@@ -82,7 +82,8 @@ final class BucketRows {
                     AccessKeyCreated _,
                     AccessKeyStatusChanged _,
                     AccessKeyDeleted _,
-                    SecretRewrapped _, IdentityEvent.IdentitiesRestated _,
+                    SecretRewrapped _,
+                    IdentityEvent.IdentitiesRestated _,
                     ForEntity _ -> {}
         }
     }

@@ -181,8 +181,11 @@ public final class IdentityDecider {
                     IdentityRejection.LIMIT_EXCEEDED,
                     "there are already " + state.count() + " access keys");
         }
-        if (state.keyPolicyChars() + create.limits().policy().length() > IdentityLimits.KEY_POLICIES_CHARS_MAX) {
-            return rejected(IdentityRejection.LIMIT_EXCEEDED, "the access keys have policies of " + state.keyPolicyChars() + " characters");
+        if (state.keyPolicyChars() + create.limits().policy().length()
+                > IdentityLimits.KEY_POLICIES_CHARS_MAX) {
+            return rejected(
+                    IdentityRejection.LIMIT_EXCEEDED,
+                    "the access keys have policies of " + state.keyPolicyChars() + " characters");
         }
         return accepted(
                 user,

@@ -20,4 +20,5 @@ public record IdentityState(
         @Nullable UserRow user,
         boolean accessKeyTaken,
         int count,
-        boolean hasPolicies, long keyPolicyChars) {}
+        boolean hasPolicies,
+        long keyPolicyChars) {}

@@ -55,7 +55,13 @@ class IdentityDeciderTest {
     private IdentityReply when(IdentityCommand.ForUser command) {
         Decision<IdentityEvent, IdentityReply> decision =
                 IdentityDecider.decide(
-                        new IdentityState(previousReply, user, accessKeyTaken, count, hasPolicies, keyPolicyChars),
+                        new IdentityState(
+                                previousReply,
+                                user,
+                                accessKeyTaken,
+                                count,
+                                hasPolicies,
+                                keyPolicyChars),
                         command);
         for (IdentityEvent event : decision.events()) {
             user = IdentityFold.apply(user, (IdentityEvent.ForUser) event).orElse(null);

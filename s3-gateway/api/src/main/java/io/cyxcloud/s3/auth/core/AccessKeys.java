@@ -174,7 +174,13 @@ public final class AccessKeys {
     }
 
     private static StoredKey rewrapped(StoredKey key, WrappedKey dataKey) {
-return new StoredKey(key.accessKey(), key.secret().rewrapped(dataKey), key.ownerId(), key.userName(), key.status(), key.limits());
+        return new StoredKey(
+                key.accessKey(),
+                key.secret().rewrapped(dataKey),
+                key.ownerId(),
+                key.userName(),
+                key.status(),
+                key.limits());
     }
 
     private static void require(boolean condition, IdentityEvent event) {
