@@ -134,7 +134,8 @@ final class SegmentIndexes {
         }
         // Retention takes a closed segment's age from the last entry of its time index.
         return positions.isComplete()
-                && timestamps.isComplete()
+                // The entry of a single padding record is all zeros, like unused space.
+                && (timestamps.isComplete() || (timestampMax == 0 && timestamps.entries.isEmpty()))
                 && (timestampMax <= 0 || timestamps.numbers.containsKey(timestampMax));
     }
 

@@ -94,6 +94,16 @@ class ReplicaRecoveryTest {
         }
     }
 
+    @Test
+    void theIndexOfOnePaddingRecordIsIntact() throws IOException {
+        TestReplica replica = TestReplica.create(directory.resolve("padded"), 1);
+        var padding = new SimpleRecord(0, new byte[0]);
+        replica.write(
+                PLAIN, List.of(MemoryRecords.withRecords(7, Compression.NONE, 1, padding)), 1);
+        replica.stopCleanly(List.of(PLAIN));
+        assertThat(replica.files().findDamage(List.of(PLAIN), _ -> true)).isEmpty();
+    }
+
     /** Each replica has its old segment, none or the new one. The leader comes first. */
     @Test
     void aCrashWhileAnEmptyPartitionSkipsOffsetsIsNoLoss() throws IOException {
