@@ -56,12 +56,15 @@ public final class RepairService implements AutoCloseable {
     private static final String REPORTER = "repair";
 
     /**
-     * Most commits only store offsets, and each costs four syncs. Commands are committed at once.
+     * Most commits only store offsets, and each costs four syncs. Commands are committed sooner.
      */
     private static final int COMMIT_INTERVAL_MS = 2_000;
 
     /** Records end a poll at once, so an idle thread need only wake up for the processor's tick. */
     private static final int POLL_MS = 250;
+
+    /** A busy decider begins each transaction before the previous one has completed. */
+    private static final int RETRY_BACKOFF_MS = 10;
 
     private static final int TRANSACTION_TIMEOUT_MS = 10_000;
 
@@ -200,6 +203,7 @@ public final class RepairService implements AutoCloseable {
         // A transaction's first batch is retried while the previous transaction completes. Brokers
         // log an error for every batch that overtakes it.
         p.put(StreamsConfig.producerPrefix("max.in.flight.requests.per.connection"), 1);
+        p.put(StreamsConfig.producerPrefix("retry.backoff.ms"), RETRY_BACKOFF_MS);
         p.put(StreamsConfig.consumerPrefix(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG), "earliest");
         return p;
     }

@@ -119,7 +119,7 @@ class ProductionRules {
             RepairScheduled command,
             ChunkLayout survey,
             RepairCluster cluster) {
-        share.begin(command, survey, cluster);
+        share.begin(command, survey, false, cluster);
     }
 
     void end(TaskRepairLoad share, ChunkId chunk) {

@@ -101,7 +101,7 @@ final class SimRepairProcessor {
         inFlight.forEach((chunk, command) -> {
             RepairRow row = world.rows().repair(chunk);
             if (row != null) {
-                share.begin(command, row.layout(), cluster);
+                share.begin(command, row.layout(), false, cluster);
             }
         });
     }

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -53,9 +54,15 @@ public final class RebalanceLeader implements AutoCloseable {
     private final Rebalancer rebalancer;
     private final Reencoder reencoder;
     private final KafkaAccess kafka;
+    private final List<CompletableFuture<?>> appends;
     private final ConsumerLoop loop;
 
-    private RebalanceLeader(Rebalancer rebalancer, Reencoder reencoder, KafkaAccess kafka) {
+    private RebalanceLeader(
+            Rebalancer rebalancer,
+            Reencoder reencoder,
+            KafkaAccess kafka,
+            List<CompletableFuture<?>> appends) {
+        this.appends = appends;
         this.reencoder = reencoder;
         this.kafka = kafka;
         this.rebalancer = rebalancer;
@@ -76,15 +83,15 @@ public final class RebalanceLeader implements AutoCloseable {
             Supplier<ClusterMap> map,
             Supplier<BackgroundThrottle> throttle,
             Reencoder reencoder) {
+        List<CompletableFuture<?>> appends = new ArrayList<>();
         Rebalancer rebalancer =
-                new Rebalancer(limits, chunks, map, throttle, order -> append(log, order));
-        return new RebalanceLeader(rebalancer, reencoder, kafka);
+                new Rebalancer(
+                        limits, chunks, map, throttle, order -> appends.add(append(log, order)));
+        return new RebalanceLeader(rebalancer, reencoder, kafka, appends);
     }
 
-    private static void append(EventLog log, ShardMoveRequested order) {
-        var _ =
-                log.append(Topics.PLACEMENTS, RecordKeys.ofStream(order.chunk().stream()), order)
-                        .join();
+    private static CompletableFuture<?> append(EventLog log, ShardMoveRequested order) {
+        return log.append(Topics.PLACEMENTS, RecordKeys.ofStream(order.chunk().stream()), order);
     }
 
     private long stepMs() {
@@ -124,12 +131,22 @@ public final class RebalanceLeader implements AutoCloseable {
                     lastStepMs = nowMs;
                     reencoder.step();
                     rebalancer.step(nowMs);
+                    awaitOrders();
                 }
 
             } catch (RuntimeException e) {
                 LOG.warn("rebalancing failed; retrying after a backoff: {}", e.toString());
                 Thread.sleep(BACKOFF);
             }
+        }
+
+        /** The orders of a step share their syncs. After a failure, the log tells which exist. */
+        private void awaitOrders() {
+            var all = CompletableFuture.allOf(appends.toArray(CompletableFuture[]::new));
+            appends.clear();
+            isLeader = false;
+            all.join();
+            isLeader = true;
         }
     }
 

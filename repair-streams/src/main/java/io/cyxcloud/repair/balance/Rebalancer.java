@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * Blocking; used by one thread of one process.
  */
 final class Rebalancer {
-    /** Per source disk and step. At 400 KiB per shard this is over ten times the rate limit. */
+    /** Per source disk and step. That is about as many moves as complete in the whole cluster. */
     private static final int CHUNKS_PER_SOURCE_MAX = 20;
 
     /**
@@ -96,7 +96,7 @@ final class Rebalancer {
      *
      * @param map supplies the latest cluster map
      * @param throttle supplies the throttle that protects gateway reads
-     * @param orders publishes a move order and returns once it is in the log
+     * @param orders publishes a move order; after a failure, call {@link #takeOver}
      */
     Rebalancer(
             BalanceLimits limits,
@@ -239,7 +239,15 @@ final class Rebalancer {
             }
             boolean wrapped =
                     scanOf(balanceScans, source)
-                            .advance(CHUNKS_PER_SOURCE_MAX, chunk -> evaluate(chunk, nowMs));
+                            .advance(
+                                    CHUNKS_PER_SOURCE_MAX,
+                                    chunk -> {
+                                        if (moves.contains(
+                                                chunk)) { // Another of its shards may follow.
+                                            productiveSources.add(source);
+                                        }
+                                        return evaluate(chunk, nowMs);
+                                    });
             if (wrapped && !productiveSources.remove(source)) {
                 nextBalanceScanMs.put(source, nowMs + BALANCE_SCAN_IDLE_MS);
             }

@@ -80,7 +80,8 @@ public final class RepairLoad {
             Urgency urgency, ChunkLayout survey, List<Integer> shards, long nowMs) {
         return repairs.size() < budget.repairsMax(urgency, throttle.get(), nowMs)
                 && (repairs.isEmpty()
-                        || bytes + bytesOf(survey, shards) <= budget.bytesMax(urgency));
+                        || bytes + bytesOf(survey, shards, urgency == Urgency.MOVE)
+                                <= budget.bytesMax(urgency));
     }
 
     /**
@@ -124,7 +125,7 @@ public final class RepairLoad {
                         <= budget.bytesPerLinkMax();
     }
 
-    void begin(RepairScheduled command, ChunkLayout survey, RepairCluster cluster) {
+    void begin(RepairScheduled command, ChunkLayout survey, boolean isMove, RepairCluster cluster) {
         ChunkId chunk = command.shard().chunk();
         end(chunk);
         List<ShardTarget> targets = command.targets();
@@ -133,7 +134,7 @@ public final class RepairLoad {
                 new Reservation(
                         targets,
                         survey.shardSizeBytes(),
-                        bytesOf(survey, shards),
+                        bytesOf(survey, shards, isMove),
                         targets.stream()
                                 .map(target -> cluster.datacenter(target.disk()))
                                 .distinct()
@@ -196,8 +197,8 @@ public final class RepairLoad {
     }
 
     /** Returns the bytes read and written, assuming that no other shard is missing. */
-    private static long bytesOf(ChunkLayout survey, List<Integer> shards) {
-        return (long) survey.shardSizeBytes()
-                * (survey.scheme().shardsRead(shards) + shards.size());
+    private static long bytesOf(ChunkLayout survey, List<Integer> shards, boolean isMove) {
+        int read = isMove ? shards.size() : survey.scheme().shardsRead(shards);
+        return (long) survey.shardSizeBytes() * (read + shards.size());
     }
 }

@@ -48,8 +48,9 @@ public final class TaskRepairLoad {
         load.setBlocked(this, urgency);
     }
 
-    public void begin(RepairScheduled command, ChunkLayout survey, RepairCluster cluster) {
-        load.begin(command, survey, cluster);
+    public void begin(
+            RepairScheduled command, ChunkLayout survey, boolean isMove, RepairCluster cluster) {
+        load.begin(command, survey, isMove, cluster);
         leaseEndMsByChunk.put(command.shard().chunk(), command.leaseEndMs());
     }
 
@@ -60,6 +61,11 @@ public final class TaskRepairLoad {
         }
         load.end(chunk);
         return true;
+    }
+
+    /** Returns the number of the task's repairs in flight. */
+    public int count() {
+        return leaseEndMsByChunk.size();
     }
 
     /** Returns the chunks whose command lease has expired. */

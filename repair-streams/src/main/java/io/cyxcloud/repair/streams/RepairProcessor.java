@@ -55,6 +55,14 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     /** One repair replaces the one that ended, but some candidates have to wait for a disk. */
     private static final int DECISIONS_PER_COMPLETION_MAX = 20;
 
+    /**
+     * This many due chunks keep their place while their targets are busy, so that each starts as
+     * soon as a repair ends. Those behind them are postponed, which uncovers work for other disks.
+     */
+    private static final int QUEUED_FOR_DISKS_MAX = DECISIONS_PER_TICK_MAX / 2;
+
+    private static final long COMMIT_DELAY_MS = 100;
+
     private final RepairLimits limits;
     private final RepairDecider decider;
     private final RepairLoad load;
@@ -66,6 +74,8 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     private ProcessorContext<byte[], byte[]> context;
     private RepairTable table;
     private boolean budgetFreed;
+    private int uncommittedCount;
+    private long uncommittedSinceMs;
 
     /** The next row of the scan that makes waiting rows due; null if there is no scan. */
     private @Nullable ChunkId wakeFrom;
@@ -120,6 +130,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         }
         if (budgetFreed) {
             scheduleDue(nowMs, DECISIONS_PER_COMPLETION_MAX);
+            commitIfDue(nowMs);
         }
     }
 
@@ -129,7 +140,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         RepairScheduled command = row.inFlight();
         if (command != null) {
             synchronized (load) {
-                taskLoad.begin(command, row.layout(), cluster);
+                taskLoad.begin(command, row.layout(), row.missing().isEmpty(), cluster);
             }
         }
     }
@@ -195,6 +206,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         }
         expireLeases(nowMs); // first, because expired commands may hold the whole budget
         scheduleDue(nowMs, DECISIONS_PER_TICK_MAX);
+        commitIfDue(nowMs);
         return table.hasRows();
     }
 
@@ -208,8 +220,9 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
             taskLoad.beginRound();
         }
         for (Urgency urgency : Urgency.values()) {
+            int position = 0;
             for (ChunkId chunk : table.due(urgency, nowMs, decisionsMax)) {
-                if (decideAndApply(chunk, nowMs)) {
+                if (decideAndApply(chunk, position++ < QUEUED_FOR_DISKS_MAX, nowMs)) {
                     synchronized (load) {
                         taskLoad.setBlocked(urgency);
                     }
@@ -245,7 +258,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     /**
      * Decides on a chunk and applies the decision. Returns true if the chunk must wait for budget.
      */
-    private boolean decideAndApply(ChunkId chunk, long nowMs) {
+    private boolean decideAndApply(ChunkId chunk, boolean keepsPlace, long nowMs) {
         RepairRow row = table.find(chunk);
         if (row == null) {
             return false;
@@ -254,7 +267,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         synchronized (load) {
             decision = decider.decide(chunk, row, cluster, taskLoad, nowMs);
             if (decision instanceof Send send) {
-                taskLoad.begin(send.command(), row.layout(), cluster);
+                taskLoad.begin(send.command(), row.layout(), row.missing().isEmpty(), cluster);
             }
         }
         switch (decision) {
@@ -266,8 +279,9 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
                 if (reason == IdleReason.BUDGET) {
                     return true; // the chunk stays due and keeps its position in the queue
                 }
-                updateRow(chunk, row, row.withDue(untilMs));
-                return false;
+                if (reason != IdleReason.DISK_BUDGET || !keepsPlace) {
+                    updateRow(chunk, row, row.withDue(untilMs));
+                }
             }
             case Idle _ -> updateRow(chunk, row, row.withDue(0));
         }
@@ -277,6 +291,25 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     private void send(RepairScheduled command, long nowMs) {
         byte[] key = RecordKeys.ofStream(command.shard().chunk().stream());
         context.forward(new Record<>(key, COMMAND.encode(command), nowMs));
-        context.commit();
+        if (uncommittedCount++ == 0) {
+            uncommittedSinceMs = nowMs;
+        }
+    }
+
+    /**
+     * Releases commands to the agents once they are half of the task's repairs, or have waited. A
+     * commit takes longer than a small repair, so one for each would leave the agents idle.
+     */
+    private void commitIfDue(long nowMs) {
+        int repairCount;
+        synchronized (load) {
+            repairCount = taskLoad.count();
+        }
+        if (uncommittedCount > 0
+                && (2 * uncommittedCount >= repairCount
+                        || Math.abs(nowMs - uncommittedSinceMs) >= COMMIT_DELAY_MS)) {
+            uncommittedCount = 0;
+            context.commit();
+        }
     }
 }

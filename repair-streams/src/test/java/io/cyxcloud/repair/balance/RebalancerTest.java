@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -59,7 +60,7 @@ class RebalancerTest {
     private long nowMs = 1_000_000;
     private int located;
 
-    private final Rebalancer rebalancer =
+    private Rebalancer rebalancer =
             new Rebalancer(LIMITS, new Held(), this::map, () -> throttle, ordered::add);
 
     private final class Held implements HeldChunks {
@@ -256,6 +257,22 @@ class RebalancerTest {
         Set<ShardId> moved = new HashSet<>();
         assertThat(ordered).as("none moved twice").allMatch(order -> moved.add(order.shard()));
         assertThat(ordered).allMatch(order -> order.to().value().endsWith("-n4"));
+    }
+
+    @Test
+    void withoutALimitItKeepsUpWithTheCopies() {
+        var limits = BalanceLimits.of(0.05, 0, Long.MAX_VALUE);
+        rebalancer = new Rebalancer(limits, new Held(), this::map, () -> throttle, ordered::add);
+        nineDisks();
+        write(200);
+        IntStream.rangeClosed(1, 3).forEach(datacenter -> add(datacenter, 4));
+        IntStream.rangeClosed(1, 3).forEach(datacenter -> add(datacenter, 5));
+        for (int round = 0; round < 4; round++) {
+            IntStream.range(0, 20).forEach(_ -> advanceOneSecond());
+            applyMoves(ordered);
+            ordered.clear();
+        }
+        assertThat(skew()).isLessThanOrEqualTo(limits.skewEnd());
     }
 
     @Test

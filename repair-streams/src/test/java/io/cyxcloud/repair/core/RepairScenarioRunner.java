@@ -388,6 +388,7 @@ final class RepairScenarioRunner {
                     RepairScheduled.of(
                             other, List.of(new ShardTarget(0, disk)), "busy", 1, nowMs, nowMs),
                     survey,
+                    false,
                     cluster());
         }
     }
@@ -401,6 +402,7 @@ final class RepairScenarioRunner {
         load.begin(
                 RepairScheduled.of(other, List.of(target), "busy", 1, nowMs, nowMs),
                 survey,
+                false,
                 cluster());
     }
 

@@ -70,7 +70,7 @@ class RepairTopologyTest {
     private static final long NOW_MS = 1_000_000;
 
     @TempDir private Path directory;
-    private final RepairLoad load =
+    private RepairLoad load =
             new RepairLoad(new RepairBudget(3, 3, 1 << 20, 1 << 20, Long.MAX_VALUE));
     private ClusterMap map = map();
     private TopologyTestDriver driver;
@@ -195,6 +195,45 @@ class RepairTopologyTest {
         assertThat(sentAfter(400_000)).isEmpty();
     }
 
+    private void reopen(RepairBudget budget) {
+        close();
+        load = new RepairLoad(budget);
+        open();
+    }
+
+    @Test
+    void theEndOfARepairStartsTheNextForItsDiskAtOnce() {
+        map = new ClusterMap(2, map().disks().subList(0, 6));
+        reopen(new RepairBudget(8, 1, 1 << 20, 1 << 20, Long.MAX_VALUE));
+        IntStream.range(0, 50).forEach(chunk -> pipe(degraded(chunk, 5)));
+        for (int i = 0; i < 50; i++) {
+            List<RepairScheduled> sent = sentAfter(i == 0 ? 500 : 0);
+            assertThat(sent).hasSize(1);
+            pipe(new ChunkComplete(sent.getFirst().shard().chunk()));
+        }
+    }
+
+    @Test
+    void aBusyDiskDoesNotHideTheRepairsForAnother() {
+        map = new ClusterMap(2, map().disks().subList(0, 6));
+        reopen(new RepairBudget(8, 1, 1 << 20, 1 << 20, Long.MAX_VALUE));
+        IntStream.range(0, 600).forEach(chunk -> pipe(degraded(chunk, 5)));
+        pipe(degraded(600, 4));
+        assertThat(sentAfter(250)).hasSize(1);
+        assertThat(sentAfter(250))
+                .extracting(one -> one.shard().chunk())
+                .containsExactly(chunk(600));
+    }
+
+    @Test
+    void aMoveIsChargedOnlyForTheShardThatItCopies() {
+        reopen(new RepairBudget(64, 64, 4_000, 4_000, Long.MAX_VALUE));
+        for (int i = 0; i < 10; i++) {
+            pipe(new ChunkEvent.ShardsDraining(chunk(i), List.of(0), 6, degraded(i).layout()));
+        }
+        assertThat(sentAfter(500)).hasSize(5);
+    }
+
     @Test
     void aNewDiskEndsTheWaitForATarget() {
         map = new ClusterMap(2, map().disks().subList(0, 5));
@@ -244,25 +283,8 @@ class RepairTopologyTest {
     @Test
     void reassignedTaskReservesItsBudgetAgain() {
         RepairProcessor task = new RepairProcessor(LIMITS, load, RepairTopologyTest::map, () -> 1);
-        MockProcessorContext<byte[], byte[]> context = new MockProcessorContext<>();
-        KeyValueStore<Bytes, byte[]> store =
-                Stores.keyValueStoreBuilder(
-                                Stores.inMemoryKeyValueStore(RepairTopology.REPAIR_STORE),
-                                Serdes.Bytes(),
-                                Serdes.ByteArray())
-                        .withLoggingDisabled()
-                        .build();
-        store.init(context.getStateStoreContext(), store);
-        context.setCurrentSystemTimeMs(NOW_MS);
-        task.init(context);
-        context.setRecordMetadata(Topics.CHUNK_EVENTS.name(), 0, 0);
-        byte[] value = CHUNK_EVENT.encode(degraded(0, 1));
-        task.process(
-                new Record<>(
-                        RecordKeys.ofStream(STREAM),
-                        value,
-                        1,
-                        RecordMarker.of(Topics.CHUNK_EVENTS.name(), value)));
+        var context = start(task);
+        process(task, degraded(0, 1));
         context.scheduledPunctuators().getFirst().getPunctuator().punctuate(NOW_MS);
         assertThat(context.forwarded()).hasSize(1);
         task.close();
@@ -282,7 +304,6 @@ class RepairTopologyTest {
         context.scheduledPunctuators().getLast().getPunctuator().punctuate(NOW_MS);
         assertThat(context.forwarded()).as("a clock that was ahead delays no repair").hasSize(1);
         task.close();
-        store.close();
     }
 
     @Test
@@ -375,5 +396,50 @@ class RepairTopologyTest {
                 .pipeInput(RecordKeys.ofStream(STREAM), truncated);
         pipe(degraded(0, 1));
         assertThat(sentAfter(500)).hasSize(1);
+    }
+
+    @Test
+    void commandsShareCommits() {
+        var shared = new RepairLoad(RepairBudget.DEFAULT);
+        map = new ClusterMap(2, map().disks().subList(0, 6));
+        RepairProcessor task = new RepairProcessor(LIMITS, shared, () -> map, () -> 1);
+        var context = start(task);
+        IntStream.range(0, 100).forEach(i -> process(task, degraded(i, 5)));
+        var tick = context.scheduledPunctuators().getFirst().getPunctuator();
+        tick.punctuate(NOW_MS);
+        assertThat(context.committed()).isTrue();
+        for (int i = 0; i < 20; i++) {
+            context.resetCommit();
+            process(task, new ChunkComplete(chunk(i)));
+            assertThat(context.committed()).isEqualTo(i % 8 == 7);
+        }
+        tick.punctuate(NOW_MS + 250);
+        assertThat(context.committed()).isTrue();
+    }
+
+    private static MockProcessorContext<byte[], byte[]> start(RepairProcessor task) {
+        MockProcessorContext<byte[], byte[]> context = new MockProcessorContext<>();
+        KeyValueStore<Bytes, byte[]> store =
+                Stores.keyValueStoreBuilder(
+                                Stores.inMemoryKeyValueStore(RepairTopology.REPAIR_STORE),
+                                Serdes.Bytes(),
+                                Serdes.ByteArray())
+                        .withLoggingDisabled()
+                        .build();
+        store.init(context.getStateStoreContext(), store);
+        context.setCurrentSystemTimeMs(NOW_MS);
+        task.init(context);
+        context.setRecordMetadata(Topics.CHUNK_EVENTS.name(), 0, 0);
+        return context;
+    }
+
+    private static void process(RepairProcessor task, ChunkEvent event) {
+        byte[] value = CHUNK_EVENT.encode(event);
+        task.process(
+                new Record<>(
+                        RecordKeys.ofStream(STREAM),
+                        value,
+                        1,
+                        RecordMarker.of(Topics.CHUNK_EVENTS.name(), value)));
     }
 }

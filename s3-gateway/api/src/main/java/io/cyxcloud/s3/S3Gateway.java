@@ -5,6 +5,7 @@ import io.cyxcloud.ingest.api.StreamReader;
 import io.cyxcloud.ingest.api.StreamWriter;
 import io.cyxcloud.ingest.pack.PackedBodies;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.client.InlineLimit;
 import io.cyxcloud.s3.auth.core.AccessKeyLimiter;
 import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.config.GatewayConfig;
@@ -57,7 +58,9 @@ public final class S3Gateway implements AutoCloseable {
                         reader,
                         inline,
                         packs,
-                        config.inlineSizeBytesMax(),
+                        packs == null
+                                ? config::inlineSizeBytesMax
+                                : InlineLimit.of(config.inlineSizeBytesMax(), metadata),
                         config.regions(),
                         config.classes(),
                         System::currentTimeMillis,

@@ -1,8 +1,8 @@
 package io.cyxcloud.admin.cluster;
 
+import io.cyxcloud.admin.status.core.Backlog;
+import io.cyxcloud.admin.status.core.BacklogTrend;
 import io.cyxcloud.events.disk.MembershipCommand.ReportDrainProgress;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -13,21 +13,12 @@ import java.util.TreeMap;
  * rate. The caller supplies the time. Not thread-safe.
  */
 final class DrainProgress {
-    /** Window over which the copy rate is averaged. */
-    private static final long WINDOW_MS = 60_000;
-
     private static final double MIB = 1 << 20;
-
-    /**
-     * A sample of the data that remains to be copied.
-     *
-     * @param shardCount shards that are stored only on the draining disk
-     */
-    record Remaining(long atMs, long shardCount, long bytes) {}
 
     private final int partitionCount;
     private final Map<Integer, ReportDrainProgress> counts = new TreeMap<>();
-    private final Deque<Remaining> history = new ArrayDeque<>();
+    private final BacklogTrend trend = new BacklogTrend(Backlog.Kind.DRAIN);
+    private Backlog left = trend.observe(OptionalLong.empty(), 0);
 
     /**
      * Creates a tracker with no samples.
@@ -41,16 +32,8 @@ final class DrainProgress {
     void update(ReportDrainProgress count, long nowMs) {
         counts.put(count.partition(), count);
         if (hasAllCounts()) {
-            history.add(
-                    new Remaining(
-                            nowMs,
-                            counts.values().stream()
-                                    .mapToLong(ReportDrainProgress::shardCount)
-                                    .sum(),
-                            counts.values().stream().mapToLong(ReportDrainProgress::bytes).sum()));
-        }
-        while (history.size() > 2 && nowMs - history.getFirst().atMs() > WINDOW_MS) {
-            history.removeFirst();
+            long bytes = counts.values().stream().mapToLong(ReportDrainProgress::bytes).sum();
+            left = trend.observe(OptionalLong.of(bytes), nowMs);
         }
     }
 
@@ -61,51 +44,23 @@ final class DrainProgress {
 
     /** Returns the copy rate in bytes per second, or 0 if it is not yet known. */
     long bytesPerSecond() {
-        if (history.size() < 2) {
-            return 0;
-        }
-        Remaining first = history.getFirst();
-        Remaining last = history.getLast();
-        long ms = last.atMs() - first.atMs();
-        return ms == 0 ? 0 : Math.max(0, (first.bytes() - last.bytes()) * 1_000 / ms);
-    }
-
-    /** Returns the estimated seconds to completion at the current rate. */
-    OptionalLong secondsRemaining() {
-        long rate = bytesPerSecond();
-        return rate == 0 || history.isEmpty()
-                ? OptionalLong.empty()
-                : OptionalLong.of(Math.ceilDiv(history.getLast().bytes(), rate));
+        return Math.max(0, Math.round(-left.perSecond().orElse(0)));
     }
 
     /** Returns the progress as one line of text. */
     String line() {
-        if (history.isEmpty()) {
+        if (left.amount().isEmpty()) {
             return "counting shards (%d of %d partitions)".formatted(counts.size(), partitionCount);
         }
-        Remaining remaining = history.getLast();
-        if (remaining.shardCount() == 0) {
-            return "all shards are copied; going offline";
-        }
-        String rest =
-                "%,d shards, %.1f MiB left"
-                        .formatted(remaining.shardCount(), remaining.bytes() / MIB);
-        OptionalLong seconds = secondsRemaining();
-        return String.format(
-                Locale.ROOT,
-                "%s, %.1f MiB/s, %s",
-                rest,
-                bytesPerSecond() / MIB,
-                seconds.isPresent()
-                        ? formatDuration(seconds.getAsLong()) + " to go"
-                        : "time unknown");
-    }
-
-    private static String formatDuration(long seconds) {
-        return seconds < 60
-                ? seconds + " s"
-                : seconds < 3_600
-                        ? Math.ceilDiv(seconds, 60L) + " min"
-                        : "%.1f h".formatted(seconds / 3_600.0);
+        long shardCount = counts.values().stream().mapToLong(ReportDrainProgress::shardCount).sum();
+        return shardCount == 0
+                ? "all shards are copied; going offline"
+                : String.format(
+                        Locale.ROOT,
+                        "%,d shards, %.1f MiB left, %.1f MiB/s, %s",
+                        shardCount,
+                        left.amount().orElseThrow() / MIB,
+                        bytesPerSecond() / MIB,
+                        left.outlook());
     }
 }

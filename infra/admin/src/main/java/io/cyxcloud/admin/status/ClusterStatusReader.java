@@ -4,6 +4,8 @@ import static io.cyxcloud.admin.status.StatusSource.await;
 
 import io.cyxcloud.admin.quarantine.QuarantineLog;
 import io.cyxcloud.admin.status.StatusSource.Connection;
+import io.cyxcloud.admin.status.core.Backlog;
+import io.cyxcloud.admin.status.core.BacklogsFold;
 import io.cyxcloud.admin.status.core.ClusterStatus;
 import io.cyxcloud.admin.status.core.DiskSpace;
 import io.cyxcloud.admin.status.core.DiskStatus;
@@ -20,6 +22,7 @@ import io.cyxcloud.backup.checkpoint.CheckpointClient;
 import io.cyxcloud.backup.purge.core.PendingPurges;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.disk.MembershipCommand;
 import io.cyxcloud.events.disk.RoleReport;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.IntegrityEvent;
@@ -40,6 +43,7 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.jobs.replication.Trouble;
 import io.cyxcloud.machine.log.BrokerDisks;
 import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.client.PurgeClient;
 import io.cyxcloud.placement.client.StateCounts;
@@ -49,8 +53,10 @@ import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.log.BrokerLink;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -86,6 +92,9 @@ public final class ClusterStatusReader implements AutoCloseable {
     private static final Duration REPAIR_LOOKBACK = Duration.ofMinutes(5);
 
     private static final Duration RATE_WINDOW = Duration.ofSeconds(10);
+
+    /** Backlogs do not affect the verdict, so they delay it no longer than this. */
+    private static final Duration BACKLOG_WAIT = Duration.ofMillis(500);
 
     private record Metadata(
             StateCounts counts,
@@ -131,6 +140,9 @@ public final class ClusterStatusReader implements AutoCloseable {
     private final StatusSource<Count> chunks;
     private final StatusSource<StoredTotals> stored;
     private final StatusSource<PendingPurges> pending;
+    private final BacklogsFold backlogs = new BacklogsFold();
+    private final Map<Backlog.Kind, StatusSource<Long>> queues;
+    private final StatusSource<Optional<Long>> drains;
 
     /**
      * Creates a reader, which connects on first use.
@@ -192,6 +204,22 @@ public final class ClusterStatusReader implements AutoCloseable {
         this.chunks = query(this::count);
         this.stored = query(ClusterStatusReader::stored);
         this.pending = query(this::pendingPurges);
+        this.queues =
+                Map.of(
+                        Backlog.Kind.PACKING,
+                                query(from ->
+                                        from.counts()
+                                                .backlog(
+                                                        MetadataTable.OBJECTS,
+                                                        from.objectPartitions())),
+                        Backlog.Kind.GARBAGE,
+                                query(from ->
+                                        from.counts()
+                                                .backlog(
+                                                        MetadataTable.CHUNKS,
+                                                        from.chunkPartitions())),
+                        Backlog.Kind.REPLICATION, query(ClusterStatusReader::unreplicated));
+        this.drains = source(this::connectDrains);
     }
 
     /** Returns the reader that a process's roles share. The first caller's arguments apply. */
@@ -223,6 +251,8 @@ public final class ClusterStatusReader implements AutoCloseable {
         var chunksRead = chunks.start();
         var storedRead = stored.start();
         var purgesRead = pending.start();
+        Map<Backlog.Kind, Future<Long>> queueReads = new EnumMap<>(Backlog.Kind.class);
+        queues.forEach((kind, queue) -> queueReads.put(kind, queue.start()));
 
         List<String> unknown = new ArrayList<>();
         for (Future<?> read : List.of(mapRead, feedRead, quarantineRead, checkpointsRead)) {
@@ -273,6 +303,7 @@ public final class ClusterStatusReader implements AutoCloseable {
                 folded.repairs(),
                 folded.rebuilt(),
                 folded.failed(),
+                backlogs(count, queueReads, queryEndNs),
                 perSecond,
                 log,
                 logReplicas.orElse(null),
@@ -284,6 +315,60 @@ public final class ClusterStatusReader implements AutoCloseable {
     @Override
     public void close() {
         sources.close();
+    }
+
+    private List<Backlog> backlogs(
+            Optional<Count> count, Map<Backlog.Kind, Future<Long>> reads, long deadlineNs)
+            throws InterruptedException {
+        long nowNs = System.nanoTime();
+        long endNs = nowNs + Math.min(deadlineNs - nowNs, BACKLOG_WAIT.toNanos());
+        List<Backlog> all = new ArrayList<>();
+        for (Backlog.Kind kind : Backlog.Kind.values()) {
+            Optional<Long> amount =
+                    switch (kind) {
+                        case REPAIR ->
+                                count.filter(one -> !one.recounting())
+                                        .map(one ->
+                                                RedundancySummary.of(one.chunks(), 0, false)
+                                                        .degradedCount());
+                        case REBALANCE ->
+                                map.last()
+                                        .flatMap(known ->
+                                                backlogs.rebalanceBytes(known, nodes.disks()));
+                        case DRAIN ->
+                                BacklogsFold.draining(nodes.map()).isEmpty()
+                                        ? map.last().map(_ -> 0L)
+                                        : await(drains.start(), endNs).flatMap(bytes -> bytes);
+                        case PACKING, GARBAGE, REPLICATION ->
+                                await(Objects.requireNonNull(reads.get(kind)), endNs);
+                    };
+            all.add(backlogs.observe(kind, amount, System.currentTimeMillis()));
+        }
+        return all;
+    }
+
+    private Connection<Optional<Long>> connectDrains()
+            throws ExecutionException, InterruptedException {
+        int partitionCount = metadata.start().get().chunkPartitions();
+        long sinceMs = System.currentTimeMillis() - REPAIR_LOOKBACK.toMillis();
+        var commands = new EventFeed(kafka, Map.of(Topics.MEMBERSHIP_COMMANDS, sinceMs));
+        return new Connection<>(
+                () -> {
+                    commands.drain(entry -> {
+                        if (entry.value() instanceof MembershipCommand.ReportDrainProgress report) {
+                            backlogs.apply(report);
+                        }
+                    });
+                    return backlogs.drainBytes(nodes.map(), partitionCount);
+                },
+                commands::closeIdle);
+    }
+
+    private static long unreplicated(Metadata from) {
+        return from.counts().jobs(JobKind.REPLICATION.id("")).stream()
+                .mapToLong(job ->
+                        from.counts().unreplicated(job.spec().bucket(), from.objectPartitions()))
+                .sum();
     }
 
     private void awaitConfirmations(long endNs) throws InterruptedException {

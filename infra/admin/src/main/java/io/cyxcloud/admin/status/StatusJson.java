@@ -3,6 +3,7 @@ package io.cyxcloud.admin.status;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cyxcloud.admin.status.core.Backlog;
 import io.cyxcloud.admin.status.core.ClusterStatus;
 import io.cyxcloud.admin.status.core.DiskAdvice;
 import io.cyxcloud.admin.status.core.DiskStatus;
@@ -78,6 +79,15 @@ public final class StatusJson {
                     .put("message", alert.message());
         }
         json.set("repair", repair(status));
+        ObjectNode backlogs = json.putObject("backlogs");
+        for (Backlog backlog : status.backlogs()) {
+            ObjectNode one = backlogs.putObject(backlog.kind().label());
+            one.put("unit", backlog.kind().unit());
+            one.putNull("amount").putNull("perSecond").putNull("secondsLeft");
+            backlog.amount().ifPresent(amount -> one.put("amount", amount));
+            backlog.perSecond().ifPresent(change -> one.put("perSecond", rounded(change)));
+            backlog.secondsLeft().ifPresent(seconds -> one.put("secondsLeft", seconds));
+        }
         json.set("log", of(status.log()));
         LogRedundancy replicas = status.logReplicas();
         json.set("logReplicas", replicas == null ? JSON.nullNode() : logReplicas(replicas));

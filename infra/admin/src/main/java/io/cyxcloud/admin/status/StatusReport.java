@@ -1,5 +1,6 @@
 package io.cyxcloud.admin.status;
 
+import io.cyxcloud.admin.status.core.Backlog;
 import io.cyxcloud.admin.status.core.ClusterStatus;
 import io.cyxcloud.admin.status.core.DiskAdvice;
 import io.cyxcloud.admin.status.core.DiskStatus;
@@ -87,6 +88,9 @@ public final class StatusReport {
                         status.repairs().size(),
                         status.rebuiltInMinute(),
                         status.failedInMinute()));
+        status.backlogs().stream()
+                .filter(one -> !one.isEmpty())
+                .forEach(one -> line(out, "backlog", one.kind().label() + ": " + describe(one)));
         line(out, "log", CheckpointReport.summary(status.log(), status.atMs()));
         LogRedundancy replicas = status.logReplicas();
         if (replicas != null) {
@@ -230,6 +234,19 @@ public final class StatusReport {
                                     size(entry.dataBytes()),
                                     entry.outdated() ? ", outdated" : ""));
         }
+    }
+
+    private static String describe(Backlog backlog) {
+        if (backlog.amount().isEmpty()) {
+            return "unknown";
+        }
+        long amount = backlog.amount().orElseThrow();
+        String unit = backlog.kind().unit();
+        return (unit.equals("bytes")
+                        ? size(amount)
+                        : String.format(Locale.ROOT, "%,d %s", amount, unit))
+                + ", "
+                + backlog.outlook();
     }
 
     private static String describe(ChunkCount level) {

@@ -2,6 +2,7 @@ package io.cyxcloud.admin.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.admin.status.core.Backlog;
 import io.cyxcloud.admin.status.core.ClusterStatus;
 import io.cyxcloud.admin.status.core.DiskStatus;
 import io.cyxcloud.admin.status.core.HealthVerdict;
@@ -14,12 +15,14 @@ import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.DiskLocation;
 import java.util.List;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class StatusReportTest {
     @Test
-    void unhealthyDisksThatAreNotListedAreCounted() {
+    void countsUnlistedDisksAndShowsBacklogs() {
         List<DiskStatus> disks =
                 IntStream.range(0, 13)
                         .mapToObj(i ->
@@ -42,12 +45,28 @@ class StatusReportTest {
                         List.of(),
                         0,
                         0,
+                        List.of(
+                                new Backlog(
+                                        Backlog.Kind.REPAIR,
+                                        OptionalLong.of(0),
+                                        OptionalDouble.empty()),
+                                new Backlog(
+                                        Backlog.Kind.DRAIN,
+                                        OptionalLong.of(2_048),
+                                        OptionalDouble.of(-64)),
+                                new Backlog(
+                                        Backlog.Kind.GARBAGE,
+                                        OptionalLong.empty(),
+                                        OptionalDouble.empty())),
                         new LogRates(0, 0),
                         CheckpointStatus.NONE,
                         null,
                         List.of(),
                         HealthVerdict.of(List.of(), List.of()),
                         HealthVerdict.HEALTHY);
-        assertThat(StatusReport.text(status)).contains("and 3 more that are not healthy");
+        assertThat(StatusReport.text(status))
+                .contains("and 3 more that are not healthy")
+                .contains("backlog     drain: 2.0 KiB, 32 s to go", "garbage: unknown")
+                .doesNotContain("repair:");
     }
 }

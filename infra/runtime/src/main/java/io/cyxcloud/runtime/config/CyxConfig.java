@@ -295,8 +295,9 @@ public record CyxConfig(
                     @Default("12")
                     @Range(min = 1, max = 100)
                     int throttleFloorPercent,
-            @Doc("maximum bytes per hour that rebalancing moves to and from one disk")
-                    @Default("10GB")
+            @Doc(
+                            "maximum bytes per hour that rebalancing moves to and from one disk; 0: as fast as gateway reads allow, and at least 10GB")
+                    @Default("0")
                     ByteSize rebalanceBytesPerHour,
             @Doc(
                             "maximum bytes per hour that rebalancing moves between one datacenter"

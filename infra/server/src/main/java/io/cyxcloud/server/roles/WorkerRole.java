@@ -130,7 +130,12 @@ final class WorkerRole {
             case REWRAP -> JobType.finite(1, run -> new KeyRewrap(cluster, run));
             case PACKING ->
                     BuiltInJob.type(
-                            packer.packing(meters.packed()), packing.every(), metadata, clock);
+                            packer.packing(
+                                    meters.packed(),
+                                    ResourceBudget.ofProcess().bytesInFlightMax(cluster.config().ingest())),
+                            packing.every(),
+                            metadata,
+                            clock);
             case TRANSITIONS ->
                     BuiltInJob.type(
                             packer.transitions(meters.transitioned()),

@@ -83,7 +83,7 @@ final class WorkerStorage implements AutoCloseable {
                         data.reader(),
                         data.inlineBodies(),
                         data.packedBodies(),
-                        config.ingest().inlineSizeMax().toInt(),
+                        config.ingest().inlineSizeMax()::toInt,
                         GatewayRole.regions(config),
                         GatewayRole.classes(config),
                         System::currentTimeMillis,

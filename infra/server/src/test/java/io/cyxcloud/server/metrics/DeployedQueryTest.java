@@ -171,6 +171,7 @@ class DeployedQueryTest {
                 List.of(),
                 0,
                 0,
+                List.of(),
                 new LogRates(0, 0),
                 CheckpointStatus.NONE,
                 null,

@@ -357,6 +357,9 @@ public interface Metadata extends AutoCloseable {
      */
     StoredVersionsResponse inlineVersions(int partition, long beforeMs, Bytes after, int countMax);
 
+    /** Returns the total of one partition's {@link #inlineVersions}, of any age. */
+    StoredSize unpacked(int partition);
+
     /**
      * Returns a page of one object partition's versions that are due for a lifecycle transition,
      * with their inline bytes. It may lack the latest writes, and may be empty although it has a

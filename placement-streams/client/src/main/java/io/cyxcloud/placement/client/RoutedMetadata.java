@@ -35,6 +35,7 @@ import io.cyxcloud.placement.api.query.DeletedVersion;
 import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.api.query.MetadataQuery;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindAnnotations;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBacklog;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindChunkCounts;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindChunks;
@@ -92,6 +93,7 @@ import io.cyxcloud.placement.api.query.MetadataResponse.StoredPageResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredSizeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
+import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.query.ObjectPage;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
@@ -642,6 +644,12 @@ public final class RoutedMetadata implements Metadata {
             int partition, long beforeMs, Bytes after, int countMax) {
         var query = new FindInlineVersions(partition, beforeMs, after, countMax);
         return client.query(query, StoredVersionsResponse.class, Deadline.in(deadline));
+    }
+
+    @Override
+    public StoredSize unpacked(int partition) {
+        var query = new FindBacklog(MetadataTable.OBJECTS, partition);
+        return client.query(query, StoredSizeResponse.class, Deadline.in(deadline)).size();
     }
 
     @Override

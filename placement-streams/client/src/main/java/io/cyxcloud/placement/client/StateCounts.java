@@ -2,22 +2,27 @@ package io.cyxcloud.placement.client;
 
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.job.JobRow;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.api.query.MetadataQuery;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindAlerts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBacklog;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindChunkCounts;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectCounts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.AlertsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.JobsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredSizeResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
 import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.client.routing.Deadline;
@@ -26,6 +31,7 @@ import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -84,6 +90,37 @@ public final class StateCounts implements AutoCloseable {
                 .stream()
                 .map(StoredSizeResponse::size)
                 .reduce(StoredSize.NONE, StoredSize::plus);
+    }
+
+    /**
+     * Returns the number of items in a table's {@link FindBacklog}. Fails as {@link #objects} does.
+     */
+    public long backlog(MetadataTable table, int partitionCount) {
+        return sum(
+                partitionCount,
+                partition -> new FindBacklog(table, partition),
+                StoredSizeResponse.class,
+                StoredSizeResponse::size);
+    }
+
+    /** Returns the number of versions that await replication. Fails as {@link #objects} does. */
+    public long unreplicated(BucketId bucket, int partitionCount) {
+        return sum(
+                partitionCount,
+                partition -> new FindUnreplicated(partition, bucket, Bytes.EMPTY, 1),
+                UnreplicatedResponse.class,
+                UnreplicatedResponse::total);
+    }
+
+    private <A extends MetadataResponse> long sum(
+            int partitionCount,
+            IntFunction<MetadataQuery> query,
+            Class<A> type,
+            Function<A, StoredSize> size) {
+        return queryAllPartitions(partitionCount, query, type).stream()
+                .map(size)
+                .mapToLong(StoredSize::objectCount)
+                .sum();
     }
 
     /**

@@ -21,6 +21,7 @@ import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.api.query.MetadataQuery;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBacklog;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDueTransitions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindInlineVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPackMembers;
@@ -30,6 +31,7 @@ import io.cyxcloud.placement.api.query.MetadataResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.PackMembersResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.PacksResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
+import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.query.PackCandidate;
 import io.cyxcloud.placement.api.query.PackMember;
 import io.cyxcloud.placement.api.query.StoredVersion;
@@ -54,6 +56,7 @@ class QueryProtocolTest {
                 List.<MetadataQuery>of(
                         new FindInlineVersions(1, 2, CURSOR, 3),
                         new FindDueTransitions(1, 2, CURSOR),
+                        new FindBacklog(MetadataTable.CHUNKS, 1),
                         new FindPacks(1, CompactionReason.GARBAGE, 2, CURSOR, 3),
                         new FindPackMembers(1, List.of(PACK), CURSOR),
                         new FindPackedVersions(1, List.of(MEMBER)))) {

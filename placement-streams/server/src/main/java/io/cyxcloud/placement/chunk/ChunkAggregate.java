@@ -20,6 +20,7 @@ import io.cyxcloud.placement.chunk.core.GarbageDecider;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.chunk.core.GenerationDecider;
 import io.cyxcloud.placement.chunk.core.StreamFold;
+import io.cyxcloud.placement.chunk.core.SweepPace;
 import io.cyxcloud.placement.chunk.core.UnavailableDisks;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.StreamPhase;
@@ -51,7 +52,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     public static final int SCANNED_CHUNKS_PER_STEP_MAX = 500;
 
     private static final Duration SCAN_TICK = Duration.ofMillis(100);
-    private static final Duration SWEEP_TICK = Duration.ofMillis(500);
+    private static final Duration SWEEP_TICK = Duration.ofMillis(100);
     private static final Duration QUORUM_TICK = Duration.ofSeconds(1);
     private static final Logger LOG = LoggerFactory.getLogger(ChunkAggregate.class);
 
@@ -69,6 +70,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     private final OnDemandPunctuator sweepPunctuator;
     private final OnDemandPunctuator scanPunctuator;
     private final OnDemandPunctuator quorumPunctuator;
+    private final SweepPace pace = new SweepPace();
     private volatile long logMs;
 
     /**
@@ -138,6 +140,11 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     }
 
     @Override
+    public long dueCount() {
+        return tables.dueCounter().count();
+    }
+
+    @Override
     public boolean isSwept() {
         return isDeletionHeld() || !(trims.isPending() || tables.hasDue(watermarks.timeMs()));
     }
@@ -157,6 +164,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     }
 
     private Change<Void> decidePlacement(PlacementEvent event, InputRecord at) {
+        pace.onStreamEvent();
         return change(
                 event instanceof PlacementEvent.Reencoding step
                         ? GenerationDecider.decide(tables, step, limits())
@@ -165,6 +173,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     }
 
     private Change<Void> decideShardEvent(ShardEvent event, InputRecord at) {
+        pace.onShardEvent();
         quorums.shardEventFolded(context.wallClockMs() - at.timestampMs());
         return change(List.of(decider().decide(tables, event, context.wallClockMs())), at);
     }
@@ -180,6 +189,9 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
             case HistoryTrimmed trim -> trims.apply(trim);
             case StreamEvent.ForStream ofStream -> {
                 references.add(ofStream);
+                if (!(ofStream instanceof StreamEvent.ForPack)) {
+                    pace.onStreamEvent();
+                }
                 StreamRow before = tables.stream(ofStream.stream());
                 StreamRow row = before == null ? StreamRow.EMPTY : before;
                 StreamRow after =
@@ -211,9 +223,13 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
                         watermarks.sweepTimeMs(wallClockMs),
                         watermarks.timeMs(),
                         watermarks.isCurrent(wallClockMs));
-        ChunkOutputs outputs = newOutputs();
-        context.apply(change(() -> GarbageSweep.step(tables, decider, outputs), outputs::toList));
-        context.apply(change(() -> copies.expire(decider.logMs()), List::of));
+        for (int steps = pace.steps(dueCount() > 0); steps > 0; steps--) {
+            ChunkOutputs outputs = newOutputs();
+            context.apply(
+                    change(() -> GarbageSweep.step(tables, decider, outputs), outputs::toList));
+            context.apply(change(() -> copies.expire(decider.logMs()), List::of));
+        }
+        tables.dueCounter().advance(decider.logMs());
         return hasSweepWork();
     }
 

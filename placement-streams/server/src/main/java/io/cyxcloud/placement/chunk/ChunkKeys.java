@@ -167,7 +167,7 @@ final class ChunkKeys {
         return compactions(reason).number(Math.max(0, sinceMs)).key();
     }
 
-    private static KeyBuilder compactions(CompactionReason reason) {
+    static KeyBuilder compactions(CompactionReason reason) {
         char code =
                 switch (reason) {
                     case PURGE -> 'p';

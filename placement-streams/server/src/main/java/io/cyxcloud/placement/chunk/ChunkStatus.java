@@ -24,6 +24,9 @@ public interface ChunkStatus {
      */
     boolean isSwept();
 
+    /** Returns the number of streams that garbage collection is behind. Thread-safe. */
+    long dueCount();
+
     /** See {@link ChunkView#counts}. Call it within an atomic read of the partition. */
     ChunkCountsResponse counts(List<DiskInfo> located, long wallClockMs);
 

@@ -57,6 +57,9 @@ final class ChunkTables implements ChunkState {
      */
     private long dueFromMs;
 
+    private final DueCounter dueCounter;
+    private long droppedCount;
+
     /** Opens the tables for reading. */
     ChunkTables(Rows rows) {
         this(rows, (_, _) -> {});
@@ -64,6 +67,7 @@ final class ChunkTables implements ChunkState {
 
     ChunkTables(Rows rows, BiConsumer<ChunkId, ChunkRow> onWrite) {
         this.rows = rows;
+        this.dueCounter = new DueCounter(rows);
         this.onWrite = onWrite;
     }
 
@@ -159,10 +163,14 @@ final class ChunkTables implements ChunkState {
         long dueAfter = after == null ? 0 : after.dueMs();
         if (dueBefore != dueAfter) {
             if (dueBefore > 0) {
-                rows.drop(ChunkKeys.due(dueBefore, stream));
+                Bytes key = ChunkKeys.due(dueBefore, stream);
+                rows.drop(key);
+                dueCounter.onChanged(key, -1);
             }
             if (dueAfter > 0) {
-                rows.mark(ChunkKeys.due(dueAfter, stream));
+                Bytes key = ChunkKeys.due(dueAfter, stream);
+                rows.mark(key);
+                dueCounter.onChanged(key, 1);
                 dueFromMs = Math.min(dueFromMs, dueAfter);
             }
         }
@@ -200,7 +208,7 @@ final class ChunkTables implements ChunkState {
         }
     }
 
-    static boolean isKeptPack(@Nullable StreamRow row) {
+    private static boolean isKeptPack(@Nullable StreamRow row) {
         return row != null && row.pack() != null && row.phase() == StreamPhase.KEPT;
     }
 
@@ -229,6 +237,16 @@ final class ChunkTables implements ChunkState {
         List<Bytes> keys = new ArrayList<>();
         rows.scan(prefix, StoreKeys.after(prefix), (key, _) -> keys.add(key));
         keys.forEach(rows::drop);
+        droppedCount += keys.size();
+    }
+
+    /** Returns how many rows, such as the members of packs, were dropped with their streams. */
+    long droppedCount() {
+        return droppedCount;
+    }
+
+    DueCounter dueCounter() {
+        return dueCounter;
     }
 
     /**
@@ -256,7 +274,7 @@ final class ChunkTables implements ChunkState {
     List<StreamId> due(long nowMs, int countMax) {
         List<StreamId> due = new ArrayList<>();
         rows.scan(
-                ChunkKeys.dueBefore(dueFromMs),
+                rows.head(StoreKeys.table('q')), // A trim gives many streams one due time.
                 ChunkKeys.dueBefore(nowMs + 1),
                 (key, _) -> {
                     if (due.isEmpty()) {

@@ -111,6 +111,11 @@ public final class ChunkView implements PartitionView {
         return open.read(() -> new DiskShardScan(rows, disk, chunksMax).from(from));
     }
 
+    /** Returns the number of streams that garbage collection is behind. */
+    public long dueCount() {
+        return open.read(status::dueCount);
+    }
+
     /** Returns a page of the packs to compact. */
     public PacksResponse packs(FindPacks find) {
         return open.read(() ->

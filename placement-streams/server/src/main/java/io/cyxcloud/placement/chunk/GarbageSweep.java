@@ -27,8 +27,8 @@ final class GarbageSweep {
 
     private static final int STREAMS_PER_STEP_MAX = 200;
 
-    /** Releasing a pack drops up to thousands of member rows, so a step releases at most 20. */
-    private static final int PACK_RELEASE_COST = 25;
+    /** Releasing a pack drops up to thousands of member rows. This many cost as much as a chunk. */
+    private static final int ROWS_PER_CHUNK = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(GarbageSweep.class);
 
@@ -43,16 +43,16 @@ final class GarbageSweep {
         List<ChunkEvent> events = new ArrayList<>();
         int budget = CHUNKS_PER_STEP_MAX;
         for (StreamId stream : tables.due(decider.logMs(), STREAMS_PER_STEP_MAX)) {
-            StreamRow row = tables.stream(stream);
-            if (row == null || budget <= 0) {
+            StreamRow row = budget > 0 ? tables.stream(stream) : null;
+            if (row == null) {
                 continue;
             }
             GarbageDecider.StreamDecision decision = decider.decide(tables, stream, row, budget);
-            budget -= decision.cost();
-            if (ChunkTables.isKeptPack(row) && !ChunkTables.isKeptPack(decision.row())) {
-                budget -= PACK_RELEASE_COST;
-            }
+            long droppedBefore = tables.droppedCount();
             tables.replace(stream, row, decision.row());
+            budget -=
+                    decision.cost()
+                            + (int) (tables.droppedCount() - droppedBefore) / ROWS_PER_CHUNK;
             for (ChunkDecision chunk : decision.chunks()) {
                 tables.store(chunk);
                 events.addAll(chunk.events());

@@ -56,7 +56,8 @@ final class PackScan {
         List<Bytes> keys =
                 rows.list(
                         StoreKeys.resume(
-                                ChunkKeys.compactionsBefore(find.reason(), 0), find.after()),
+                                rows.head(ChunkKeys.compactions(find.reason()).key()),
+                                find.after()),
                         ChunkKeys.compactionsBefore(find.reason(), beforeMs),
                         find.countMax(),
                         (key, _) -> key);

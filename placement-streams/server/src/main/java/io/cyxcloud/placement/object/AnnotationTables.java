@@ -248,9 +248,8 @@ final class AnnotationTables {
                         .putLong(at.timeMs())
                         .array());
         if (row.annotation().body() instanceof Inline inline) {
-            rows.putBytes(
-                    ObjectKeys.inline(command.bucket(), command.key(), row.text()),
-                    inline.ciphertext().toArray());
+            bodies.writeInline(
+                    command.bucket(), command.key(), row.text(), inline.ciphertext().toArray());
         }
     }
 

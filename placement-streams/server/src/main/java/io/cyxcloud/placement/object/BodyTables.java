@@ -11,6 +11,7 @@ import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.object.ObjectCommand.UpdateEncryption;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.object.core.KeyHistory.FormerPack;
@@ -21,6 +22,7 @@ import io.cyxcloud.placement.store.StoreKeys;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class BodyTables {
     private static final AvroCodec<RemovedRow> REMOVED = AvroCodec.strict(RemovedRow.class);
+    private static final AvroCodec<StoredSize> SIZE = AvroCodec.strict(StoredSize.class);
+    private static final Bytes UNPACKED = StoreKeys.table('I');
 
     private final Rows rows;
     private final HistoryTables history;
@@ -115,7 +119,7 @@ final class BodyTables {
             if (version instanceof ObjectRow row
                     && row.version().body() instanceof Inline inline
                     && inline.ciphertext().size() > 0) {
-                rows.putBytes(ObjectKeys.inline(bucket, key, row), inline.ciphertext().toArray());
+                writeInline(bucket, key, row, inline.ciphertext().toArray());
             }
         }
         if (command instanceof RelocateData && !before.history().equals(after.history())) {
@@ -129,13 +133,11 @@ final class BodyTables {
     void remove(BucketId bucket, String key, ObjectRow row, boolean isPurged, CommandTimestamp at) {
         ObjectRow kept = row;
         if (row.version().body() instanceof Inline inline) {
-            Bytes inlineKey = ObjectKeys.inline(bucket, key, row);
-            byte[] ciphertext = rows.findBytes(inlineKey);
+            byte[] ciphertext = writeInline(bucket, key, row, null);
             if (ciphertext == null) {
                 return;
             }
             kept = row.withBody(inline.withCiphertext(ciphertext));
-            rows.drop(inlineKey);
         }
         if (!isPurged) {
             history.retain(
@@ -148,13 +150,38 @@ final class BodyTables {
     /** Gives up the location of an existing version that now has another body. */
     void leave(BucketId bucket, String key, ObjectRow row, ObjectBody to, CommandTimestamp at) {
         if (row.version().body() instanceof Inline) {
-            rows.drop(ObjectKeys.inline(bucket, key, row));
+            writeInline(bucket, key, row, null);
         }
         retainFormerEntry(bucket, key, row, at);
         if (to instanceof Streamed streamed) { // It will not get a RemovedRow.
             history.replaceBody(
                     bucket, key, row.id(), streamed, row.version().attributes().encryption());
         }
+    }
+
+    /** Writes a version's inline bytes, or drops them for null. Returns the previous ones. */
+    byte @Nullable [] writeInline(
+            BucketId bucket, String key, ObjectRow row, byte @Nullable [] after) {
+        Bytes at = ObjectKeys.inline(bucket, key, row);
+        byte[] before = rows.findBytes(at);
+        if (after == null) {
+            rows.drop(at);
+        } else {
+            rows.putBytes(at, after);
+        }
+        if (row.version().sizeBytes() > 0) { // Empty bodies are never packed.
+            rows.put(SIZE, UNPACKED, unpacked(rows).minus(sizeOf(before)).plus(sizeOf(after)));
+        }
+        return before;
+    }
+
+    private static StoredSize sizeOf(byte @Nullable [] ciphertext) {
+        return ciphertext == null ? StoredSize.NONE : new StoredSize(1, ciphertext.length);
+    }
+
+    /** Returns the total of the inline bodies that await packing. */
+    static StoredSize unpacked(Rows rows) {
+        return Objects.requireNonNullElse(rows.find(SIZE, UNPACKED), StoredSize.NONE);
     }
 
     /** Records the old pack for as long as it may exist, for purges. */

@@ -36,6 +36,7 @@ public final class HistoryTables {
 
     private final Rows rows;
     private long oldestMs = UNKNOWN;
+    private long expiredMs = UNKNOWN;
     private long trimmedMs = UNKNOWN;
     private long copyFenceMs = UNKNOWN;
 
@@ -185,6 +186,7 @@ public final class HistoryTables {
      */
     public void expire(long horizonStartMs, int rowsMax) {
         long beforeMs = Math.max(horizonStartMs, trimmedBeforeMs());
+        expiredMs = beforeMs;
         if (oldestMs >= beforeMs) {
             return;
         }
@@ -213,6 +215,11 @@ public final class HistoryTables {
             rows.drop(key);
         }
         oldestMs = nextMs[0];
+    }
+
+    /** Returns whether the last {@link #expire} stopped at its limit. */
+    boolean isExpiryBehind() {
+        return oldestMs < expiredMs;
     }
 
     /** Returns whether {@link #expire} has rows left to drop. Scans over earlier tombstones. */

@@ -4,6 +4,7 @@ import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.log.OnDemandPunctuator;
 import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
@@ -63,6 +64,11 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private static final OutputTopic<ObjectNotification> NOTIFICATIONS =
             new OutputTopic<>(Topics.NOTIFICATIONS);
 
+    private static final Duration EXPIRY_PAUSE = Duration.ofMillis(500);
+
+    /** With this many commands in a pause, they expire enough rows, and a tick would delay them. */
+    private static final int BUSY_COMMANDS_MIN = 32;
+
     /** A command with the state that it was decided on, and the events derived from it. */
     private record Decided(
             ObjectCommand command,
@@ -98,6 +104,8 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private Cancellable ticks;
     private long lastWatermarkMs;
     private long idleSinceMs;
+    private final OnDemandPunctuator expiry;
+    private int commandsInPause;
 
     public ObjectAggregate(FoldContext context, FoldLimits limits, ObjectView view) {
         this.context = context;
@@ -113,6 +121,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         this.references = new SentReferences(context.rows(), limits.chunkPartitionCount());
         this.garbage = garbageOf(history.proposals());
         this.ticks = scheduleTicks();
+        this.expiry = context.punctuator(EXPIRY_PAUSE, _ -> continueExpiry());
         if (view.open().applied() >= 0) {
             // The resulting watermark lets the chunk partitions verify their references.
             limits.sendIdleTick().accept(context.partition());
@@ -242,6 +251,23 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
                 command instanceof IdleTick || decided.isFence()
                         ? HistoryTables.EXPIRED_PER_TICK_MAX
                         : HistoryTables.EXPIRED_PER_COMMAND_MAX);
+        if (history.isExpiryBehind()) {
+            commandsInPause++;
+            expiry.wake();
+        }
+    }
+
+    /**
+     * Appends a tick while expired rows are left, because only commands may drop them. That tick
+     * schedules the next. Returns whether to look again without one.
+     */
+    private boolean continueExpiry() {
+        boolean isBusy = commandsInPause >= BUSY_COMMANDS_MIN;
+        commandsInPause = 0;
+        if (!isBusy && history.isExpiryBehind()) {
+            limits.sendIdleTick().accept(context.partition());
+        }
+        return isBusy;
     }
 
     private void storeSettings(ProposalsRow proposals, long historyMs) {

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * 'E'  offset(8)                                  purge that no purge pass has completed yet
  * 'F'                                             history time of the latest fence for copies
  * 'G'  bucket(16)                                 highest epoch of the claims in 'c', if any exist
+ * 'I'                                             count and size of the non-empty bodies in 'i'
  * 'J'  bucket(16) row-key-prefix                  range of 'o' or 'v' to index under new rules
  * 'K'                                             log time's distance from the brokers' clock
  * 'L'  bucket(16)                                 lifecycle configuration

@@ -333,6 +333,11 @@ public final class ObjectView implements PartitionView {
         return new RelocationScan(open, rows, tables).inline(find);
     }
 
+    /** Returns the total of the inline bodies that await packing. */
+    public StoredSize unpacked() {
+        return open.read(() -> BodyTables.unpacked(rows));
+    }
+
     /** Returns a page of the versions that are due for a lifecycle transition. */
     public StoredVersionsResponse dueTransitions(FindDueTransitions find) {
         return new TransitionScan(open, rows, tables).page(find);

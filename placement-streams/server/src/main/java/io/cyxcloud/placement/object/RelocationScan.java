@@ -71,7 +71,7 @@ final class RelocationScan {
         Page page = new Page();
         int countMax = Math.min(find.countMax(), VERSIONS_MAX);
         rows.scan(
-                StoreKeys.resume(ObjectKeys.inlineBefore(0), find.after()),
+                StoreKeys.resume(rows.head(StoreKeys.table('i')), find.after()),
                 ObjectKeys.inlineBefore(find.beforeMs()),
                 (key, ciphertext) -> {
                     page.keys.add(key);

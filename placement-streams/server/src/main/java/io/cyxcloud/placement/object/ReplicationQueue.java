@@ -172,7 +172,7 @@ record ReplicationQueue(Rows rows) {
         if (total.objectCount() > 0) { // An empty queue may still have many tombstones.
             Bytes table = ObjectKeys.ofBucket('q', find.bucket());
             rows.scan(
-                    StoreKeys.resume(table, find.after()),
+                    StoreKeys.resume(rows.head(table), find.after()),
                     StoreKeys.after(table),
                     (at, failed) -> {
                         ByteBuffer row = ByteBuffer.wrap(at.get());

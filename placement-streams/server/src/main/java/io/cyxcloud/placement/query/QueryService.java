@@ -8,6 +8,7 @@ import io.cyxcloud.placement.api.query.BucketReply.BucketDone;
 import io.cyxcloud.placement.api.query.MetadataQuery;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindAlerts;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindAnnotations;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBacklog;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBucket;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBucketOutcome;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
@@ -78,8 +79,10 @@ import io.cyxcloud.placement.api.query.MetadataResponse.SettingResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredSizeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.UsersResponse;
+import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectWritten;
+import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.MarkerRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
@@ -427,6 +430,11 @@ public final class QueryService implements MetadataRoute {
         return switch (query) {
             case FindInlineVersions find -> served.object(find.partition()).inlineVersions(find);
             case FindDueTransitions find -> served.object(find.partition()).dueTransitions(find);
+            case FindBacklog(MetadataTable table, int partition) ->
+                    new StoredSizeResponse(
+                            table == MetadataTable.OBJECTS
+                                    ? served.object(partition).unpacked()
+                                    : new StoredSize(served.chunk(partition).dueCount(), 0));
             case FindPacks find -> served.chunk(find.partition()).packs(find);
             case FindPackMembers find -> served.chunk(find.partition()).members(find);
             case FindPackedVersions find -> {

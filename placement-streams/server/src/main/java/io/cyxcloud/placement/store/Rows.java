@@ -5,8 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
@@ -26,6 +28,8 @@ public final class Rows {
 
     private static final long CACHED_BYTES_MAX = 4 << 20;
 
+    private static final int QUEUES_MAX = 10_000;
+
     /** A decoded row, empty if the row does not exist, and its encoded size. */
     private record CachedRow(Optional<Object> row, int bytes) {}
 
@@ -33,6 +37,7 @@ public final class Rows {
     private volatile @Nullable DigestScan digestScan;
     private final Map<Bytes, CachedRow> cache = new ConcurrentHashMap<>();
     private final AtomicLong cachedBytes = new AtomicLong();
+    private final NavigableMap<Bytes, QueueHead> queues = new ConcurrentSkipListMap<>();
 
     public Rows(KeyValueStore<Bytes, byte[]> store) {
         this.store = store;
@@ -122,6 +127,20 @@ public final class Rows {
         digestScan = scan;
     }
 
+    /**
+     * Returns where to start a scan of a queue, whose rows are mostly deleted in key order.
+     *
+     * @param prefix of the queue's keys; it must not be a prefix of another queue's
+     */
+    public Bytes head(Bytes prefix) {
+        if (queues.size() >= QUEUES_MAX && !queues.containsKey(prefix)) {
+            return prefix;
+        }
+        return queues.computeIfAbsent(prefix, QueueHead::new)
+                .advance((from, end) ->
+                        list(from, end, 1, (key, _) -> key).stream().findAny().orElse(end));
+    }
+
     public boolean isEmpty(Bytes prefix) {
         boolean[] empty = {true};
         scan(
@@ -188,6 +207,10 @@ public final class Rows {
             store.delete(key);
         } else {
             store.put(key, row);
+            Map.Entry<Bytes, QueueHead> queue = queues.floorEntry(key);
+            if (queue != null) {
+                queue.getValue().onWritten(key);
+            }
         }
         CachedRow outdated = cache.remove(key);
         if (outdated != null) {

@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.model;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.ShardEvent;
@@ -46,6 +48,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
 import io.cyxcloud.placement.api.query.MetadataResponse.PacksResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.RemnantsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
+import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.RemnantKind;
 import io.cyxcloud.placement.api.query.StoredVersion;
@@ -78,6 +81,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +105,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     final List<ObjectEvent> events = new ArrayList<>();
     final Set<StreamId> deleted = new HashSet<>();
     final Set<ChunkId> deletedChunks = new HashSet<>();
+    final List<Integer> requestedTicks = new ArrayList<>();
     long nowMs = 1_000_000_000_000L;
 
     /** Whether the stream events of each command are delivered twice. */
@@ -117,7 +122,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     private long idCount = 100;
 
     PackFixture(Path directory) {
-        FoldLimits limits = limits(HORIZON_MS);
+        FoldLimits limits = limits(HORIZON_MS, requestedTicks::add);
         for (int i = 0; i < OBJECT_PARTITIONS; i++) {
             commands.add(new TopicLog<>(Topics.OBJECT_COMMANDS, i));
             objects.add(
@@ -310,12 +315,16 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     }
 
     static FoldLimits limits(long horizonMs) {
+        return limits(horizonMs, _ -> {});
+    }
+
+    private static FoldLimits limits(long horizonMs, IntConsumer sendIdleTick) {
         return new FoldLimits(
                 MembershipLimits.DEFAULT,
                 GarbageLimits.of(horizonMs, 3 * LEASE_MS),
                 OBJECT_PARTITIONS,
                 1,
-                _ -> {});
+                sendIdleTick);
     }
 
     void purge(String key) {
@@ -386,6 +395,10 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                 versions.addAll(page.versions());
                 cursor = page.next();
             } while (cursor.size() > 0);
+        }
+        if (beforeMs == Long.MAX_VALUE) {
+            assertThat(counts.backlog(MetadataTable.OBJECTS, OBJECT_PARTITIONS))
+                    .isEqualTo(versions.size());
         }
         return versions;
     }

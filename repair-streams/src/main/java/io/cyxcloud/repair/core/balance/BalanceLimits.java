@@ -7,20 +7,19 @@ package io.cyxcloud.repair.core.balance;
  *     than this; 0 to 1
  * @param skewEnd rebalancing stops when no disk differs by more than this, which is below {@code
  *     skewBegin} for hysteresis; also the minimum difference between the two disks of a move
- * @param bytesPerHour bytes that one disk sends plus receives per hour
+ * @param bytesPerHour bytes that one disk sends plus receives per hour; 0 to follow the load
  * @param linkBytesPerHour bytes that one datacenter sends to plus receives from others per hour
  */
 public record BalanceLimits(
         double skewBegin, double skewEnd, long bytesPerHour, long linkBytesPerHour) {
-    /** 10 GB per hour is 2.8 MB/s, about 1 % of the throughput of a disk or a 10 Gbit/s link. */
-    public static final BalanceLimits DEFAULT = of(0.05, 10_000_000_000L, 100_000_000_000L);
+    public static final BalanceLimits DEFAULT = of(0.05, 0, 100_000_000_000L);
 
     public BalanceLimits {
         if (!(skewEnd > 0 && skewEnd < skewBegin && skewBegin <= 1)
-                || bytesPerHour < 1
+                || bytesPerHour < 0
                 || linkBytesPerHour < 1) {
             throw new IllegalArgumentException(
-                    "expected 0 < skewEnd < skewBegin <= 1 and positive rate limits: " + this);
+                    "expected 0 < skewEnd < skewBegin <= 1 and a positive limit per link: " + this);
         }
     }
 

@@ -108,6 +108,18 @@ public final class ClusterBalance {
                 .toList();
     }
 
+    /** Returns the fewest bytes that must move for the {@link #skew} to fall to a value. */
+    public long bytesToMove(double skew) {
+        double excessBytes = 0;
+        double deficitBytes = 0;
+        for (Usage usage : usages.values()) {
+            double deviation = usage.utilization() - clusterUtilization;
+            excessBytes += Math.max(0, deviation - skew) * usage.capacityBytes();
+            deficitBytes += Math.max(0, -deviation - skew) * usage.capacityBytes();
+        }
+        return Math.round(Math.max(excessBytes, deficitBytes));
+    }
+
     boolean participates(DiskId disk) {
         return usages.containsKey(disk);
     }

@@ -18,6 +18,12 @@ public final class MoveRateLimiter {
     /** The burst allowed to an idle disk, as a duration of its budget. */
     private static final long BURST_MS = 500;
 
+    /** Without a limit, a disk gets at least this: 2.8 MB/s, about 1 % of its throughput. */
+    private static final long FLOOR_BYTES_PER_HOUR = 10_000_000_000L;
+
+    /** Unthrottled it gets 1.1 GB/s, so that the disk and the repair budget set the pace. */
+    private static final double IDLE_FACTOR = 400;
+
     /** Tracks per key the bytes consumed and not yet refilled. */
     private static final class TokenBuckets<K> {
         private static final double HOUR_MS = 3_600_000;
@@ -40,8 +46,8 @@ public final class MoveRateLimiter {
             return debtBytes.getOrDefault(key, 0.0) < burstBytes;
         }
 
-        void consume(K key, long bytes) {
-            debtBytes.merge(key, (double) bytes, Double::sum);
+        void consume(K key, double bytes) {
+            debtBytes.merge(key, bytes, Double::sum);
         }
 
         void consumeBurst(K key) {
@@ -51,16 +57,19 @@ public final class MoveRateLimiter {
 
     private final TokenBuckets<DiskId> disks;
     private final TokenBuckets<String> links;
+    private final boolean followsLoad;
+    private BackgroundThrottle latest = BackgroundThrottle.FULL;
     private long nowMs;
 
     /**
      * Creates a limiter with full buckets, at time 0.
      *
-     * @param bytesPerHour limit per disk
+     * @param bytesPerHour limit per disk; 0 to follow the load
      * @param linkBytesPerHour limit per datacenter, inbound plus outbound
      */
     public MoveRateLimiter(long bytesPerHour, long linkBytesPerHour) {
-        this.disks = new TokenBuckets<>(bytesPerHour);
+        this.followsLoad = bytesPerHour == 0;
+        this.disks = new TokenBuckets<>(followsLoad ? FLOOR_BYTES_PER_HOUR : bytesPerHour);
         this.links = new TokenBuckets<>(linkBytesPerHour);
     }
 
@@ -72,7 +81,8 @@ public final class MoveRateLimiter {
     public void advance(long toMs, BackgroundThrottle throttle) {
         long ms = Math.max(0, toMs - nowMs);
         nowMs = toMs;
-        disks.advance(ms, throttle::of);
+        latest = throttle;
+        disks.advance(ms, followsLoad ? _ -> 1 : throttle::of);
         links.advance(ms, _ -> throttle.ofCluster());
     }
 
@@ -93,14 +103,22 @@ public final class MoveRateLimiter {
 
     /** Charges a move to both disks and, if it crosses datacenters, to both links. */
     public void consume(DiskInfo from, DiskInfo to, long bytes) {
-        disks.consume(from.id(), bytes);
-        disks.consume(to.id(), bytes);
+        disks.consume(from.id(), bytes / speedup(from.id()));
+        disks.consume(to.id(), bytes / speedup(to.id()));
         String sourceDatacenter = from.location().datacenter();
         String targetDatacenter = to.location().datacenter();
         if (!sourceDatacenter.equals(targetDatacenter)) {
-            links.consume(sourceDatacenter, bytes);
-            links.consume(targetDatacenter, bytes);
+            links.consume(sourceDatacenter, (double) bytes);
+            links.consume(targetDatacenter, (double) bytes);
         }
+    }
+
+    /**
+     * Returns a disk's rate as a multiple of its refill rate. The cube reaches the floor at an
+     * eighth. Discounting each move leaves no large debt to repay when load returns.
+     */
+    private double speedup(DiskId disk) {
+        return followsLoad ? Math.max(1, IDLE_FACTOR * Math.pow(latest.of(disk), 3)) : 1;
     }
 
     /** Empties the buckets of a disk whose recent moves are unknown. */

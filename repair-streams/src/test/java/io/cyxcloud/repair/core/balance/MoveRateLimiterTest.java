@@ -9,6 +9,7 @@ import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 import io.cyxcloud.testkit.Seeds;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +57,20 @@ class MoveRateLimiterTest {
                     .as("-Dseed=" + seed + " from step " + from)
                     .isBetween(0.9, 1.1);
         }
+    }
+
+    @Test
+    void withoutALimitTheRateFallsFromDiskSpeedToTheFloor() {
+        MoveRateLimiter rateLimiter = new MoveRateLimiter(0, 1);
+        long[] movedBytes = new long[2];
+        for (int ms = 0; ms < 120_000; ms += 200) {
+            rateLimiter.advance(ms, new BackgroundThrottle(ms < 60_000 ? 1 : 0.12, Map.of()));
+            for (; rateLimiter.permits(DISK); movedBytes[ms / 60_000] += 1 << 20) {
+                rateLimiter.consume(SOURCE, TARGET, 1 << 20);
+            }
+        }
+        assertThat(movedBytes[0] / 60).isGreaterThan(1_000_000_000L);
+        assertThat(60.0 * movedBytes[1] / BYTES_PER_HOUR).isBetween(0.98, 1.02);
     }
 
     @Test

@@ -59,7 +59,7 @@ public final class ObjectBodies {
      * bound to a region.
      */
     private static int inlineBytesMax(Backend backend, StorageClass storageClass) {
-        return storageClass.datacenters().isEmpty() ? backend.inlineSizeBytesMax() : 0;
+        return storageClass.datacenters().isEmpty() ? backend.inlineSizeBytesMax().getAsInt() : 0;
     }
 
     /** Stores a body of a known length in a pack or as a stream, however small it is. */

@@ -18,6 +18,7 @@ import io.cyxcloud.s3.protocol.core.StorageClasses;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ public record Backend(
         StreamReader reader,
         InlineBodies inline,
         @Nullable PackedBodies packs,
-        int inlineSizeBytesMax,
+        IntSupplier inlineSizeBytesMax,
         Regions regions,
         StorageClasses classes,
         LongSupplier nowMs,

@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * Runs a built-in job in one worker, as a series of passes. Each worker asks once per period
@@ -103,12 +106,24 @@ public final class BuiltInJob {
 
     /** Returns a type that has state, so a worker must keep it. */
     public static JobType type(Task task, Duration period, Metadata metadata, InstantSource clock) {
-        BuiltInJob job = new BuiltInJob(task, period, metadata, clock);
-        return JobType.continuous(job::hasWork, run -> job.new Passes(run));
+        return type(_ -> task, period, metadata, clock);
+    }
+
+    /** Returns such a type for a kind that has several jobs, given their tasks by job id. */
+    public static JobType type(
+            Function<String, Task> tasks, Duration period, Metadata metadata, InstantSource clock) {
+        Map<String, BuiltInJob> known = new ConcurrentHashMap<>();
+        Function<JobRow, BuiltInJob> jobs =
+                job ->
+                        known.computeIfAbsent(
+                                job.id(),
+                                id -> new BuiltInJob(tasks.apply(id), period, metadata, clock));
+        return JobType.continuous(
+                job -> jobs.apply(job).hasWork(job), run -> jobs.apply(run.job()).new Passes(run));
     }
 
     /** Returns a new job of a built-in kind. It names no bucket. */
-    static JobRow row(JobKind kind, long nowMs) {
+    public static JobRow row(JobKind kind, String id, long nowMs) {
         String description =
                 switch (kind) {
                     case PACKING -> "Pack small objects";
@@ -119,7 +134,7 @@ public final class BuiltInJob {
                 };
         return JobRow.of(
                 new JobSpec(
-                        kind.id(""),
+                        id,
                         kind,
                         BucketRow.SYSTEM.name(),
                         BucketRow.SYSTEM.bucket(),

@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -37,6 +39,9 @@ public final class JobEngine implements AutoCloseable {
     /** With more jobs, polls are less frequent, so that their load is bounded. */
     private static final int JOBS_PER_POLL = 500;
 
+    /** The kinds that copy data, and of which one worker may run any number. */
+    private static final Set<JobKind> SPREAD = Set.of(JobKind.PACKING, JobKind.REPLICATION);
+
     /** Since when a job of another worker has had a revision, and whether it had work then. */
     private record Sighting(CommandId revision, long sinceNs, boolean hadWork) {}
 
@@ -46,6 +51,9 @@ public final class JobEngine implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final Map<String, JobRun> runs = new ConcurrentHashMap<>();
     private final Map<String, Sighting> sightings = new HashMap<>();
+
+    /** For how many polls in a row each free job has been left to other workers. */
+    private final Map<String, Integer> deferrals = new HashMap<>();
 
     /**
      * Creates an engine, which starts nothing before {@link #poll}.
@@ -74,6 +82,7 @@ public final class JobEngine implements AutoCloseable {
         runs.forEach((id, run) -> run.follow(running.get(id)));
         runs.entrySet().removeIf(run -> run.getValue().isOver(running.get(run.getKey())));
         sightings.keySet().retainAll(running.keySet());
+        deferrals.keySet().retainAll(running.keySet());
         // The job that has waited longest goes first, so a failing one starves no other.
         running.values().stream()
                 .filter(job -> !runs.containsKey(job.id()))
@@ -86,17 +95,23 @@ public final class JobEngine implements AutoCloseable {
     }
 
     private void create(JobKind kind) {
-        JobRow job = BuiltInJob.row(kind, System.currentTimeMillis());
+        JobRow job = BuiltInJob.row(kind, kind.id(""), System.currentTimeMillis());
         var _ = store.compute(job.id(), found -> Optional.of(found.orElse(job)));
     }
 
     private void consider(JobRow job) {
         JobKind kind = job.spec().kind();
         JobType type = types.apply(kind);
+        int pollCount = Objects.requireNonNullElse(deferrals.remove(job.id()), 0);
         try {
-            if (isFree(job, type)
-                    && runs.values().stream().filter(run -> run.isActive(kind)).count()
-                            < type.runsMax()) {
+            if (!isFree(job, type)) {
+                return;
+            }
+            long runCount = runs.values().stream().filter(run -> run.isActive(kind)).count();
+            // Waiting one poll per doubling of its load lets less busy workers go first.
+            if (SPREAD.contains(kind) && runCount >= 1L << pollCount) {
+                deferrals.put(job.id(), pollCount + 1);
+            } else if (runCount < type.runsMax()) {
                 claim(job, type);
             }
         } catch (MetadataUnavailableException e) {

@@ -13,6 +13,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -28,19 +31,65 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundPacker.class);
     private static final int UNREADABLE_RETRY_PASSES = 40;
 
+    /** The memory of a pass: the pack that it reads, two that it fills, and one that it writes. */
+    private static final int PACKS_PER_PASS = 4;
+
     private interface Pass {
         void run(Map<BucketId, BucketRow> buckets) throws IOException, InterruptedException;
     }
 
-    public BuiltInJob.Task packing(PackerCounts counts) {
+    /**
+     * Returns the tasks of the packing jobs by id; see {@link PartitionJobs}.
+     *
+     * @param budgetBytes limits the busy partitions that this worker packs at once
+     */
+    public Function<String, BuiltInJob.Task> packing(PackerCounts totals, long budgetBytes) {
+        Semaphore slots =
+                new Semaphore(
+                        Math.clamp(
+                                budgetBytes / config.packBytesMax() / PACKS_PER_PASS,
+                                1,
+                                2 * Runtime.getRuntime().availableProcessors()),
+                        true);
+        return id -> {
+            if (!id.startsWith(PartitionJobs.ID_PREFIX)) {
+                return packing(
+                        totals.share(),
+                        new Semaphore(1),
+                        this::hasWork,
+                        metadata -> jobs(metadata).divide(System.currentTimeMillis()));
+            }
+            int partition = Integer.parseInt(id.substring(PartitionJobs.ID_PREFIX.length()));
+            return packing(
+                    totals.share(),
+                    slots,
+                    metadata -> PackingPass.isBusy(config, metadata, partition),
+                    _ -> Set.of(partition));
+        };
+    }
+
+    private boolean hasWork(Metadata metadata) {
+        return PackingPass.hasWork(config, metadata, System.currentTimeMillis(), metadata.logMs())
+                || jobs(metadata).exist();
+    }
+
+    private PartitionJobs jobs(Metadata metadata) {
+        return new PartitionJobs(
+                metadata, partition -> PackingPass.isBusy(config, metadata, partition));
+    }
+
+    private BuiltInJob.Task packing(
+            PackerCounts counts,
+            Semaphore slots,
+            Predicate<Metadata> hasWork,
+            Function<Metadata, Set<Integer>> partitions) {
         return new BuiltInJob.Task() {
             private final Set<StreamId> unreadable = new HashSet<>();
             private long passCount;
 
             @Override
             public boolean hasWork(Metadata metadata, long doneMs) {
-                return PackingPass.hasWork(
-                        config, metadata, System.currentTimeMillis(), metadata.logMs());
+                return hasWork.test(metadata);
             }
 
             @Override
@@ -57,11 +106,17 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
                                                 path.get().packs(),
                                                 buckets,
                                                 unreadable,
-                                                counts)
+                                                counts,
+                                                () -> partitions.apply(fenced))
                                         .run(System.currentTimeMillis(), fenced.logMs());
-                long moved = attempt("packing", pass, fenced, counts);
-                boolean wroteInVain = moved == 0 && counts.bytes().sum() > bytesBefore;
-                return new Outcome(moved, 0, wroteInVain, counts.takeFailure());
+                slots.acquire();
+                try {
+                    long moved = attempt("packing", pass, fenced, counts);
+                    boolean wroteInVain = moved == 0 && counts.bytes().sum() > bytesBefore;
+                    return new Outcome(moved, 0, wroteInVain, counts.takeFailure());
+                } finally {
+                    slots.release();
+                }
             }
         };
     }

@@ -21,6 +21,24 @@ public record PackerCounts(
         this(new LongAdder(), new LongAdder(), new LongAdder(), new AtomicReference<>(""));
     }
 
+    /** Returns the counts of one of several concurrent jobs, which also add to these. */
+    PackerCounts share() {
+        return new PackerCounts(
+                partOf(versions), partOf(bytes), partOf(failures), new AtomicReference<>(""));
+    }
+
+    private static LongAdder partOf(LongAdder total) {
+        return new LongAdder() {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public void add(long amount) {
+                super.add(amount);
+                total.add(amount);
+            }
+        };
+    }
+
     void addFailure(Exception cause) {
         failures.increment();
         latestFailure.set(cause.toString());

@@ -17,6 +17,7 @@ import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.api.query.MetadataResponse.PacksResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.placement.api.query.PackCandidate;
+import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.query.StoredVersion;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.netty.buffer.Unpooled;
@@ -30,7 +31,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +71,11 @@ final class PackingPass {
 
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
+    /**
+     * From about a quarter of the backlog at which gateways divert writes, a pass does not pause.
+     */
+    private static final StoredSize BEHIND = new StoredSize(125_000, 128L << 20);
+
     private final PackerConfig config;
     private final Metadata metadata;
     private final PackStore store;
@@ -88,6 +96,8 @@ final class PackingPass {
     /** The packs that had to be rewritten, since a pack can be listed for several reasons. */
     private final Set<StreamId> rewritten = new HashSet<>();
 
+    private final Supplier<Set<Integer>> assignment;
+    private Set<Integer> partitions = Set.of();
     private long resumedNanos = System.nanoTime();
     private long flushedNanos = System.nanoTime();
 
@@ -96,6 +106,7 @@ final class PackingPass {
      *
      * @param buckets the existing buckets; objects of a bucket that is missing are left for later
      * @param unreadable packs that could not be read and are not worth merging; the pass adds to it
+     * @param assignment returns the partitions to serve; a long pass calls it repeatedly
      */
     PackingPass(
             PackerConfig config,
@@ -103,7 +114,9 @@ final class PackingPass {
             PackStore store,
             Map<BucketId, BucketRow> buckets,
             Set<StreamId> unreadable,
-            PackerCounts counts) {
+            PackerCounts counts,
+            Supplier<Set<Integer>> assignment) {
+        this.assignment = assignment;
         this.config = config;
         this.metadata = metadata;
         this.store = store;
@@ -119,6 +132,7 @@ final class PackingPass {
      * @param logMs the estimated log time, Unix ms
      */
     void run(long nowMs, long logMs) throws IOException, InterruptedException {
+        partitions = assignment.get();
         scanPacks(CompactionReason.PURGE, logMs);
         flush(); // a purge must not wait for a backlog of other work
         scanPacks(CompactionReason.EXPIRED, logMs);
@@ -136,10 +150,7 @@ final class PackingPass {
     /** Returns whether {@link #run} may find work, judged by the first page of each index. */
     static boolean hasWork(PackerConfig config, Metadata metadata, long nowMs, long logMs) {
         for (int partition = 0; partition < metadata.objectPartitions(); partition++) {
-            long beforeMs = nowMs - config.after().toMillis();
-            if (!metadata.inlineVersions(partition, beforeMs, Bytes.EMPTY, 1)
-                    .versions()
-                    .isEmpty()) {
+            if (hasInline(metadata, partition, nowMs - config.after().toMillis())) {
                 return true;
             }
         }
@@ -164,6 +175,33 @@ final class PackingPass {
                 .anyMatch(packs -> !worthMerging(packs, 0).isEmpty());
     }
 
+    /** Returns whether a partition has enough work to fill packs by itself. */
+    static boolean isBusy(PackerConfig config, Metadata metadata, int partition) {
+        if (partition < metadata.objectPartitions()) {
+            StoredSize inline = metadata.unpacked(partition);
+            long beforeMs = System.currentTimeMillis() - config.after().toMillis();
+            if ((inline.objectCount() >= PackShape.ENTRIES_MAX
+                            || inline.sizeBytes() >= config.packBytesMax())
+                    && hasInline(metadata, partition, beforeMs)) {
+                return true;
+            }
+        }
+        return partition < metadata.chunkPartitions()
+                && Stream.of(CompactionReason.values())
+                        .map(reason ->
+                                metadata.packsToCompact(
+                                        partition,
+                                        reason,
+                                        beforeMs(config, reason, metadata.logMs()),
+                                        Bytes.EMPTY,
+                                        PACKS_PER_PAGE))
+                        .anyMatch(page -> page.packs().size() > PACKS_PER_PAGE / 2);
+    }
+
+    private static boolean hasInline(Metadata metadata, int partition, long beforeMs) {
+        return !metadata.inlineVersions(partition, beforeMs, Bytes.EMPTY, 1).versions().isEmpty();
+    }
+
     /** Returns the time before which a reason must have applied to a pack, Unix ms. */
     private static long beforeMs(PackerConfig config, CompactionReason reason, long logMs) {
         return switch (reason) {
@@ -174,15 +212,26 @@ final class PackingPass {
         };
     }
 
+    private static boolean isBehind(StoredSize inline) {
+        return inline.objectCount() > BEHIND.objectCount()
+                || inline.sizeBytes() > BEHIND.sizeBytes();
+    }
+
     private void packInline(int partition, long beforeMs) throws IOException, InterruptedException {
         Bytes cursor = Bytes.EMPTY;
         do {
+            if (!partitions.contains(partition)) {
+                break;
+            }
             StoredVersionsResponse page =
                     metadata.inlineVersions(partition, beforeMs, cursor, VERSIONS_PER_PAGE);
             for (StoredVersion version : page.versions()) {
                 addInline(version);
             }
             cursor = page.next();
+            if (cursor.size() > 0 && isBehind(metadata.unpacked(partition))) {
+                resumedNanos = System.nanoTime();
+            }
             if (!page.versions().isEmpty()) {
                 throttle();
             }
@@ -225,6 +274,9 @@ final class PackingPass {
         for (int partition = 0; partition < metadata.chunkPartitions(); partition++) {
             Bytes cursor = Bytes.EMPTY;
             do {
+                if (!partitions.contains(partition)) {
+                    break;
+                }
                 PacksResponse page =
                         metadata.packsToCompact(
                                 partition, reason, beforeMs, cursor, PACKS_PER_PAGE);
@@ -410,6 +462,7 @@ final class PackingPass {
     private void throttle() throws IOException, InterruptedException {
         if (System.nanoTime() - flushedNanos > HOLD_NANOS_MAX) {
             flush();
+            partitions = assignment.get();
         }
         TimeUnit.NANOSECONDS.sleep(Math.min(System.nanoTime() - resumedNanos, PAUSE_NANOS_MAX));
         resumedNanos = System.nanoTime();

@@ -78,6 +78,23 @@ class BuiltInJobTest {
     }
 
     @Test
+    void jobsOfOneKindSpreadOverTheWorkers() {
+        hasWork.set(true);
+        for (int i = 0; i < 7; i++) {
+            store.start(BuiltInJob.row(JobKind.PACKING, ID + "/" + i, 0));
+        }
+        for (int i = 0; i < 4; i++) {
+            second.poll();
+            first.poll();
+        }
+        assertThat(store.list(ID).map(job -> job.lease().owner()))
+                .hasSize(8)
+                .doesNotContain("")
+                .filteredOn(owner -> owner.startsWith("first"))
+                .hasSize(4);
+    }
+
+    @Test
     void aJobHasAnOwnerOnlyWhileItHasWork() throws Exception {
         var _ = begin();
         assertThat(job().lease().owner()).startsWith("first");

@@ -39,6 +39,7 @@ public record ClusterStatus(
         List<RepairInFlight> repairs,
         long rebuiltInMinute,
         long failedInMinute,
+        List<Backlog> backlogs,
         LogRates rates,
         CheckpointStatus log,
         @Nullable LogRedundancy logReplicas,
@@ -48,6 +49,7 @@ public record ClusterStatus(
     public ClusterStatus {
         disks = List.copyOf(disks);
         repairs = List.copyOf(repairs);
+        backlogs = List.copyOf(backlogs);
         alerts = List.copyOf(alerts);
     }
 
@@ -63,6 +65,7 @@ public record ClusterStatus(
                 List.of(),
                 0,
                 0,
+                List.of(),
                 new LogRates(0, 0),
                 CheckpointStatus.NONE,
                 null,

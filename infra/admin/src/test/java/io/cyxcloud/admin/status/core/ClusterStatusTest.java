@@ -218,6 +218,7 @@ class ClusterStatusTest {
                 List.of(),
                 0,
                 0,
+                List.of(),
                 new LogRates(0, 0),
                 CheckpointStatus.NONE,
                 log,

@@ -369,7 +369,7 @@ public sealed interface MetadataQuery {
     /** Requests the state of a stream's re-encoding. */
     record FindGenerations(int partition, StreamId stream) implements ReencodingQuery {}
 
-    /** A query of the packer. A page has at most {@link #COUNT_MAX} items. */
+    /** A query about packing or backlogs. A page has at most {@link #COUNT_MAX} items. */
     sealed interface RelocationQuery extends MetadataQuery {
         int COUNT_MAX = 1_000;
 
@@ -491,6 +491,18 @@ public sealed interface MetadataQuery {
      * Requests the partition's active alerts. Not linearizable, so a stopped fold also responds.
      */
     record FindAlerts(MetadataTable table, int partition) implements MetadataQuery {}
+
+    /**
+     * Requests the work that waits in a partition: for objects the inline bodies to pack, and for
+     * chunks the streams that garbage collection must visit, without their size. Not linearizable.
+     */
+    record FindBacklog(MetadataTable table, int partition) implements RelocationQuery {
+        public FindBacklog {
+            if (table != MetadataTable.OBJECTS && table != MetadataTable.CHUNKS) {
+                throw new IllegalArgumentException(table + " has no backlog");
+            }
+        }
+    }
 
     /** Requests the owner of each partition of a table. Any instance can respond. */
     record FindOwners(MetadataTable table) implements MetadataQuery {

@@ -3,6 +3,7 @@ package io.cyxcloud.placement.bucket.core;
 import io.cyxcloud.events.bucket.BucketCommand.SaveJob;
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketEvent.JobChanged;
+import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.value.SystemBucket;
@@ -50,6 +51,10 @@ public final class JobDecider {
                 && current.state() == next.state()
                 && current.spec().equals(next.spec())
                 && current.secret().equals(next.secret())) {
+            return Decision.reply(new BucketDone(bucket));
+        }
+        if (command.id().startsWith(JobKind.PACKING.id("") + "/")) {
+            // These jobs come and go with the load, and events are kept forever.
             return Decision.reply(new BucketDone(bucket));
         }
         JobState state = next == null ? null : next.state();
