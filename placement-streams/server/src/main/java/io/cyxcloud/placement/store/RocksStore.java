@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.StampedLock;
@@ -77,6 +78,9 @@ public final class RocksStore implements AutoCloseable {
         void run() throws RocksDBException;
     }
 
+    private static final long SKIPPED_ROWS_MAX = 10_000;
+
+    private final SlowGaps gaps = new SlowGaps();
     private final Path directory;
     private final Options options;
     private final RocksDB db;
@@ -246,6 +250,35 @@ public final class RocksStore implements AutoCloseable {
         }
     }
 
+    /** Returns a range to {@link #compact}, because scans keep passing its deleted rows. */
+    public Optional<KeyRange> takeSlowGap() {
+        return gaps.take().filter(this::hasManyDeletedRows);
+    }
+
+    /** A busy disk or processor makes scans slow too. */
+    boolean hasManyDeletedRows(KeyRange gap) {
+        return call(() -> {
+            try (Slice end = new Slice(gap.ceiling());
+                    ReadOptions probe =
+                            new ReadOptions()
+                                    .setIterateUpperBound(end)
+                                    .setMaxSkippableInternalKeys(SKIPPED_ROWS_MAX);
+                    RocksIterator rows = db.newIterator(probe)) {
+                rows.seek(gap.floor());
+                if (rows.isValid()) {
+                    rows.next(); // A gap may begin with the last row before it.
+                }
+                rows.status();
+                return false;
+            } catch (RocksDBException e) {
+                if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
+                    throw e;
+                }
+                return true;
+            }
+        });
+    }
+
     private static boolean hasFileBetween(List<LiveFileMetaData> files, byte[] from, byte[] to) {
         return files.stream()
                 .anyMatch(file ->
@@ -333,14 +366,16 @@ public final class RocksStore implements AutoCloseable {
         private final ReadOptions reading = new ReadOptions();
         private final Slice bound;
         private final RocksIterator rows;
-        private final byte[] first;
+        private final byte[] last;
         private final boolean backward;
         private @Nullable KeyValue<Bytes, byte[]> ahead;
+        private byte[] position;
         private boolean started;
         private boolean ended;
 
         Range(byte[] from, byte[] to, boolean backward) {
-            this.first = backward ? to : from;
+            this.position = backward ? to : from;
+            this.last = backward ? from : to;
             this.bound = new Slice(backward ? from : Arrays.copyOf(to, to.length + 1));
             this.rows =
                     db.newIterator(
@@ -360,14 +395,15 @@ public final class RocksStore implements AutoCloseable {
         }
 
         private void advance() throws RocksDBException {
+            long startNs = System.nanoTime();
             if (started && backward) {
                 rows.prev();
             } else if (started) {
                 rows.next();
             } else if (backward) {
-                rows.seekForPrev(first);
+                rows.seekForPrev(position);
             } else {
-                rows.seek(first);
+                rows.seek(position);
             }
             started = true;
             if (rows.isValid()) {
@@ -376,6 +412,14 @@ public final class RocksStore implements AutoCloseable {
                 rows.status(); // A read error must not look like the end of the range.
             }
             ended = ahead == null;
+            byte[] reached = ahead == null ? last : ahead.key.get();
+            long timeNs = System.nanoTime() - startNs;
+            if (timeNs >= SlowGaps.SLOW_NS) {
+                gaps.add(
+                        backward ? KeyRange.of(reached, position) : KeyRange.of(position, reached),
+                        timeNs);
+            }
+            position = reached;
         }
 
         @Override

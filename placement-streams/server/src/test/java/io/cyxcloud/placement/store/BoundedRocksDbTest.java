@@ -2,16 +2,20 @@ package io.cyxcloud.placement.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.log.KeyRange;
 import io.cyxcloud.testkit.IoCounters;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -68,12 +72,35 @@ class BoundedRocksDbTest {
                     IntStream.range(0, 200_000)
                             .mapToObj(i -> KeyValue.pair(key(2 * i), new byte[1]))
                             .toList());
-            store.compact();
+            store.compact(List.of(KeyRange.of(key(0), key(400_000))));
             long before = IoCounters.bytesReadByThread();
             for (int i = 0; i < 100; i++) {
                 assertThat(store.get(key(4_000 * i + 1))).isNull();
             }
             assertThat(IoCounters.bytesReadByThread() - before).isLessThan(100 * (32 << 10));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deletedRowsThatScansKeepPassingAreCompacted(boolean backward) {
+        int last = 100_000;
+        try (RocksStore store = open("one")) {
+            IntStream.rangeClosed(0, last).forEach(i -> store.put(key(i), new byte[1]));
+            store.compact(List.of(KeyRange.of(key(0), key(last))));
+            IntStream.range(1, last).forEach(i -> store.put(key(i), null));
+
+            Optional<KeyRange> gap = Optional.empty();
+            for (int scan = 0; scan < 1_000 && gap.isEmpty(); scan++) {
+                try (var rows = store.range(Bytes.wrap(key(0)), Bytes.wrap(key(last)), backward)) {
+                    assertThat(rows).toIterable().hasSize(2);
+                }
+                gap = store.takeSlowGap();
+            }
+
+            assertThat(gap).contains(KeyRange.of(key(0), key(last)));
+            store.compact(List.of(gap.orElseThrow()));
+            assertThat(store.hasManyDeletedRows(gap.orElseThrow())).isFalse();
         }
     }
 

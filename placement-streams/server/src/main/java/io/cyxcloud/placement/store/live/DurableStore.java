@@ -234,6 +234,15 @@ final class DurableStore {
         return store.position().firstNeeded() >= end;
     }
 
+    /** Compacts a range whose deleted rows slow scans down, if there is one. */
+    void compactSlowGap() throws IOException {
+        Optional<KeyRange> gap = store.rows().takeSlowGap();
+        if (gap.isPresent()) {
+            requireSpace(store.rows().sizeBytes());
+            store.rows().compact(List.of(gap.get()));
+        }
+    }
+
     /** RocksDB rejects all writes after a flush has run out of space. */
     private void requireSpace(long bytes) throws IOException {
         long neededBytes = bytes + FREE_BYTES_MIN;

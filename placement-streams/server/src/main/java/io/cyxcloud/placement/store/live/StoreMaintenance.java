@@ -111,6 +111,7 @@ final class StoreMaintenance {
             schedule.onSnapshot(nowMs, growthBytes);
             return durable.snapshot();
         }
+        durable.compactSlowGap();
         return false;
     }
 
