@@ -34,8 +34,11 @@ final class ScaleReport {
         RESTART("restart after kill -9, s", true),
         CHECKPOINT("checkpoint bytes per PUT", true),
         MEMORY("peak memory, % of the budget", false),
+        FIRST_PAGE("first page after deletes, ms", false),
         OPEN_FILES("open files", false),
         STATE("state bytes per object", false),
+        LOG("log bytes per object", false),
+        SHARDS("shard bytes per object", false),
         PUT_RATE("PUTs per second", false);
 
         private final String label;

@@ -94,6 +94,7 @@ final class ScaleRun implements AutoCloseable {
         List<String> deleted = listed.subList(0, listed.size() - KeySpace.DIRECTORIES);
         keys(doomed).delete(deleted);
         storedCount -= deleted.size();
+        add(Cost.FIRST_PAGE, keys(doomed).pageMs("", 1));
         add(Cost.PAGE_AFTER_DELETES, keys(doomed).pageMs("", PAGE_ROUNDS));
         add(
                 Cost.MEMORY,
@@ -140,7 +141,10 @@ final class ScaleRun implements AutoCloseable {
         add(
                 Cost.CHECKPOINT,
                 (metric("log_checkpoint_written_bytes_total") - bytesBefore) / putCount);
-        add(Cost.STATE, (double) DiskUse.measure(directory).stateBytes() / size);
+        DiskUse use = DiskUse.measure(directory);
+        add(Cost.STATE, (double) use.stateBytes() / size);
+        add(Cost.LOG, (double) use.brokerBytes() / size);
+        add(Cost.SHARDS, (double) use.diskBytes() / size);
     }
 
     private void measureReads() throws IOException, InterruptedException {
@@ -158,7 +162,7 @@ final class ScaleRun implements AutoCloseable {
 
     private void measureTool(String... arguments) throws IOException, InterruptedException {
         ProcessBuilder command = CYXCLOUD.launcher(directory, arguments);
-        command.environment().put(BenchServer.JAVA_OPTIONS, "-XX:MaxRAM=" + TOOL_MEMORY_MIB + "m");
+        command.environment().put("TMPDIR", directory.toString());
         try (var tool = new ServerProcess(arguments[0], command, directory.resolve("command"))) {
             double seconds = seconds(tool::awaitSuccess);
             long peakMib = tool.peakResidentBytes() >> 20;

@@ -132,7 +132,8 @@ final class WorkerRole {
                     BuiltInJob.type(
                             packer.packing(
                                     meters.packed(),
-                                    ResourceBudget.ofProcess().bytesInFlightMax(cluster.config().ingest())),
+                                    ResourceBudget.ofProcess()
+                                            .bytesInFlightMax(cluster.config().ingest())),
                             packing.every(),
                             metadata,
                             clock);

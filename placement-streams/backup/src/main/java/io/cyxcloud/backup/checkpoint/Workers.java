@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.checkpoint;
 
+import io.cyxcloud.runtime.config.ResourceBudget;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,13 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** Spreads the work of a checkpoint over threads, while the leader's thread writes steps. */
 final class Workers {
     /** A worker sorts 16 MiB, and holds a file of each run that it merges. */
-    private static final long HEAP_BYTES_PER_THREAD = 1L << 30;
-
-    static final int THREAD_COUNT =
-            Math.clamp(
-                    Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_THREAD,
-                    1,
-                    Math.ceilDiv(Runtime.getRuntime().availableProcessors(), 4));
+    static final int THREAD_COUNT = ResourceBudget.ofProcess().scale();
 
     private static final long POLL_MS = 200;
 
