@@ -101,7 +101,7 @@ class ReplicaRecoveryTest {
         replica.write(
                 PLAIN, List.of(MemoryRecords.withRecords(7, Compression.NONE, 1, padding)), 1);
         replica.stopCleanly(List.of(PLAIN));
-        assertThat(replica.files().findDamage(List.of(PLAIN), _ -> true)).isEmpty();
+        assertThat(replica.files().scanner().open(PLAIN).readFrom(0).damage()).isEmpty();
     }
 
     /** Each replica has its old segment, none or the new one. The leader comes first. */
