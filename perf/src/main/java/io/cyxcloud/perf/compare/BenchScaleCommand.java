@@ -1,8 +1,8 @@
 package io.cyxcloud.perf.compare;
 
-import io.cyxcloud.runtime.config.ByteSize;
 import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.perf.s3.Payload;
+import io.cyxcloud.runtime.config.ByteSize;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,11 +2,11 @@ package io.cyxcloud.perf.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.net.URLEncoder;
 import io.cyxcloud.events.checksum.MessageDigests;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayList;

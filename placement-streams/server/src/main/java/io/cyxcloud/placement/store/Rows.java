@@ -203,10 +203,8 @@ public final class Rows {
         if (active != null && active.hasPassed(key)) {
             active.onRowChanged(key, store.get(key), row);
         }
-        if (row == null) {
-            store.delete(key);
-        } else {
-            store.put(key, row);
+        store.put(key, row); // Unlike delete(), this does not read the row first.
+        if (row != null) {
             Map.Entry<Bytes, QueueHead> queue = queues.floorEntry(key);
             if (queue != null) {
                 queue.getValue().onWritten(key);
