@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.recovery;
 
+import io.cyxcloud.backup.files.OfflineDisks;
 import io.cyxcloud.cli.options.EndpointOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.ingest.keys.ClientKey;
@@ -142,14 +143,20 @@ public final class SalvageCommand implements Callable<Integer> {
         }
     }
 
-    private Path keyFile() {
-        return givenKeyFile != null
-                ? givenKeyFile
-                : directories.stream()
-                        .flatMap(directory -> Disk.in(directory).stream())
-                        .map(Disk::keyFile)
-                        .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
-                        .orElse(Path.of("data/keys/master.key"));
+    private Path keyFile() throws IOException {
+        if (givenKeyFile != null) {
+            return givenKeyFile;
+        }
+        List<Path> roots = new ArrayList<>(directories);
+        for (Path directory : directories) {
+            OfflineDisks.findDisks(directory, _ -> {})
+                    .forEach(shards -> roots.add(shards.resolveSibling("")));
+        }
+        return roots.stream()
+                .flatMap(directory -> Disk.in(directory).stream())
+                .map(Disk::keyFile)
+                .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
+                .orElse(Path.of("data/keys/master.key"));
     }
 
     private KeyRing keys() throws IOException {

@@ -178,10 +178,11 @@ class DisasterIT {
         }
     }
 
-    private static void assertSalvageOfTooFewDisksFails(Disk only, Path to) {
+    private static void assertSalvageOfTooFewDisksFails(Disk only, Path to) throws IOException {
+        Path parent = Files.createDirectories(Path.of(to + "-disks"));
+        Files.createSymbolicLink(parent.resolve("only"), only.root());
         StringWriter output = new StringWriter();
-        assertThat(Commands.run(output, "salvage", only.root().toString(), "--to=" + to))
-                .isNotZero();
+        assertThat(Commands.run(output, "salvage", parent.toString(), "--to=" + to)).isNotZero();
         assertThat(output.toString()).contains("streams could not be identified");
         assertThat(
                         Commands.output(

@@ -50,6 +50,9 @@ public final class MapStore implements KeyValueStore<Bytes, byte[]> {
 
     @Override
     public void put(Bytes key, byte @Nullable [] value) {
+        if (value == null) {
+            beforeDelete.run();
+        }
         rows.compute(key, (_, _) -> value);
     }
 
@@ -65,8 +68,9 @@ public final class MapStore implements KeyValueStore<Bytes, byte[]> {
 
     @Override
     public byte @Nullable [] delete(Bytes key) {
-        beforeDelete.run();
-        return rows.remove(key);
+        byte[] before = rows.get(key);
+        put(key, null);
+        return before;
     }
 
     @Override
