@@ -135,7 +135,7 @@ final class CheckpointCycle {
         var _ = write(true);
         steps.saveChanges(); // Records that are truncated unread would count as changes.
         List<String> deleted = removeObsolete(true, everywhere);
-        if (verified.kept().isEmpty() || !truncation.hasReached(required)) {
+        if (!verified.keepsErasedPair() || !truncation.hasReached(required)) {
             throw new OperatorException(
                     "the log could not be truncated up to the new checkpoints; the log of the"
                             + " leading metadata instance gives the reason");

@@ -162,6 +162,17 @@ final class VerifiedCheckpoints {
         return newestDamaged || !isListingStable ? Optional.empty() : pair();
     }
 
+    /**
+     * Returns whether two checkpoints are kept, and neither has rows that are due for erasure. A
+     * purge must check this, because another leader's checkpoint can come between its two.
+     */
+    boolean keepsErasedPair() {
+        return kept().isPresent()
+                && newest.stream()
+                        .flatMap(checkpoint -> checkpoint.stores().stream())
+                        .allMatch(image -> image.unerased().isEmpty());
+    }
+
     private Optional<KeptCheckpoints<TopicPartition>> pair() {
         return KeptCheckpoints.of(newest.stream().map(VerifiedCheckpoints::coverage).toList());
     }

@@ -168,6 +168,24 @@ class ImageWriterTest {
         assertThat(verified.needsReplacement()).isTrue();
     }
 
+    @Test
+    void aPairThatStillSharesARemovedRowCompletesNoPurge() throws Exception {
+        insert(1_000);
+        checkpoint(Mode.SHARE);
+        BackupFile withRow = image.files().getFirst();
+        put(withRow.keys().getFirst().floor(), null);
+
+        checkpoint(Mode.SHARE); // Another leader's, which has overtaken the purge's first.
+        checkpoint(Mode.ERASE);
+        assertThat(backup.files().list("")).contains(withRow.name());
+        assertThat(verified.kept()).isPresent();
+        assertThat(verified.keepsErasedPair()).isFalse();
+
+        checkpoint(Mode.ERASE);
+        assertThat(backup.files().list("")).doesNotContainAnyElementsOf(withRow.names());
+        assertThat(verified.keepsErasedPair()).isTrue();
+    }
+
     private void checkpoint(Mode mode) throws Exception {
         verified.refresh(() -> {});
         try (var writer = new ImageWriter(backup, image, directory, ++number, () -> {})) {
