@@ -205,6 +205,7 @@ public final class StatusJson {
                 .put("degraded", redundancy.degradedCount())
                 .put("critical", redundancy.criticalCount())
                 .put("lost", redundancy.lostCount())
+                .put("recounting", redundancy.recounting())
                 .put("ageMs", redundancy.ageMs());
         ArrayNode classes = json.putArray("classes");
         for (RedundancySummary.ClassLevels one : redundancy.classes()) {

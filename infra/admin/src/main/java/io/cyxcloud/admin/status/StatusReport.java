@@ -193,10 +193,14 @@ public final class StatusReport {
                 "redundancy",
                 String.format(
                         Locale.ROOT,
-                        "%,d chunks, %s, counted %.0f s ago",
+                        "%,d chunks, %s, %s",
                         redundancy.chunkCount(),
                         size(redundancy.dataBytes()),
-                        redundancy.ageMs() / 1_000.0));
+                        redundancy.recounting()
+                                ? "still being counted, so more may lack shards"
+                                : "counted "
+                                        + Math.round(redundancy.ageMs() / 1_000.0)
+                                        + " s ago"));
         for (RedundancySummary.ClassLevels one : redundancy.classes()) {
             long chunkCountMax =
                     one.levels().stream().mapToLong(ChunkCount::chunkCount).max().orElse(1);

@@ -7,6 +7,7 @@ import io.cyxcloud.admin.status.core.ClusterStatus;
 import io.cyxcloud.admin.status.core.DiskStatus;
 import io.cyxcloud.admin.status.core.HealthVerdict;
 import io.cyxcloud.admin.status.core.LogRates;
+import io.cyxcloud.admin.status.core.RedundancySummary;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskEndpoint;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class StatusReportTest {
     @Test
-    void countsUnlistedDisksAndShowsBacklogs() {
+    void countsUnlistedDisksAndShowsBacklogsAndARecount() {
         List<DiskStatus> disks =
                 IntStream.range(0, 13)
                         .mapToObj(i ->
@@ -39,7 +40,7 @@ class StatusReportTest {
                         0,
                         ClusterMap.EMPTY,
                         disks,
-                        null,
+                        RedundancySummary.of(List.of(), 0, true),
                         null,
                         null,
                         List.of(),
@@ -67,6 +68,7 @@ class StatusReportTest {
         assertThat(StatusReport.text(status))
                 .contains("and 3 more that are not healthy")
                 .contains("backlog     drain: 2.0 KiB, 32 s to go", "garbage: unknown")
-                .doesNotContain("repair:");
+                .doesNotContain("repair:", "counted 0 s ago");
+        assertThat(StatusJson.of(status).at("/redundancy/recounting").asBoolean()).isTrue();
     }
 }

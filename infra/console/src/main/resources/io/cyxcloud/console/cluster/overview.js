@@ -189,6 +189,12 @@ function histogram(redundancy) {
         }),
       );
     }),
-    el('p', {class: 'quiet-text'}, `Counted ${Math.round(redundancy.ageMs / 1000)} s ago from shard acknowledgements.`),
+    el(
+      'p',
+      {class: 'quiet-text'},
+      redundancy.recounting
+        ? 'The chunks are still being counted, so more may lack shards.'
+        : `Counted ${Math.round(redundancy.ageMs / 1000)} s ago from shard acknowledgements.`,
+    ),
   );
 }

@@ -331,8 +331,8 @@ public interface Metadata extends AutoCloseable {
     int objectPartitions();
 
     /**
-     * Returns the chunks of one chunk partition, counted by coding and health. The owner scans its
-     * rows, so the counts may be a little old.
+     * Returns the chunks of one chunk partition, counted by coding and health. After a change of
+     * the disks, some may still be counted as before it.
      */
     List<ChunkCount> chunkCounts(int partition);
 
