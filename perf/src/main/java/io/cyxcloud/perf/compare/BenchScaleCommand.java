@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         description = "Fill a server through S3, and measure how its costs grow with its size.",
         footer = {
             "Starts a server with default settings on four temporary directories. The default run"
-                    + " takes over an hour and 50 GB of disk space.",
+                    + " takes hours and about 70 GB of disk space.",
             "Exit code: 0 on success, even if a target is missed; 1 if a server or a check failed; 2 for"
                     + " invalid options."
         })
