@@ -1,5 +1,7 @@
 package io.cyxcloud.perf.compare;
 
+import static io.cyxcloud.perf.measure.Stopwatch.seconds;
+
 import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.perf.s3.KeySpace;
 import io.cyxcloud.perf.s3.Payload;
@@ -10,8 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
-
-import static io.cyxcloud.perf.measure.Stopwatch.seconds;
 
 /** The seconds that one product takes for operations on all of many small objects. */
 record BulkTimes(double load, double list, double rebuild, double delete) {

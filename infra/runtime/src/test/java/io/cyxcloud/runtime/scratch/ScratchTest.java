@@ -1,7 +1,7 @@
 package io.cyxcloud.runtime.scratch;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;

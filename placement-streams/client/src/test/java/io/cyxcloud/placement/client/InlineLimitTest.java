@@ -1,13 +1,13 @@
 package io.cyxcloud.placement.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cyxcloud.placement.api.query.StoredSize;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Queue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 class InlineLimitTest {
     private final Queue<StoredSize> backlogs = new ArrayDeque<>();

@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.chunk;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
@@ -15,8 +17,6 @@ import io.cyxcloud.placement.store.StoreKeys;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The reference for a partition's counters: it evaluates every chunk row. */
 public record CountingScan(Rows rows, ChunkStatus status) {

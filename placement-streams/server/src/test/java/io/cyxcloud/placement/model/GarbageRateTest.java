@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.model;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkReleased;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.topic.Topics;
@@ -9,8 +11,6 @@ import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Counts the work that garbage collection does in each tick of a backlog. */
 class GarbageRateTest {

@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.store;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cyxcloud.placement.model.MapStore;
 import io.cyxcloud.testkit.Seeds;
 import java.util.List;
@@ -8,8 +10,6 @@ import java.util.Random;
 import java.util.TreeSet;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 class QueueHeadTest {
     private static final Bytes QUEUE = StoreKeys.table('i');

@@ -1,5 +1,7 @@
 package io.cyxcloud.jobs.packing;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.jobs.engine.JobRun;
 import io.cyxcloud.jobs.engine.JobStore;
@@ -8,8 +10,6 @@ import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 class PartitionJobsTest {
     private final Metadata metadata = new InMemoryPlacement().metadata();

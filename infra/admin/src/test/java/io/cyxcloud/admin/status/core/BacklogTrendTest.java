@@ -1,9 +1,9 @@
 package io.cyxcloud.admin.status.core;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 class BacklogTrendTest {
     private final BacklogTrend trend = new BacklogTrend(Backlog.Kind.REPAIR);

@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.bucket.core;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobRow;
@@ -7,8 +9,6 @@ import io.cyxcloud.events.job.JobSpec;
 import io.cyxcloud.placement.api.row.BucketRow;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 class JobDeciderTest {
     @ParameterizedTest

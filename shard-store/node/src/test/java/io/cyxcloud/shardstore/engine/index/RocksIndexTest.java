@@ -1,7 +1,7 @@
 package io.cyxcloud.shardstore.engine.index;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.shardstore.engine.ShardEngine;

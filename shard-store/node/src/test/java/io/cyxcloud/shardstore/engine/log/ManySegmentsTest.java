@@ -1,7 +1,7 @@
 package io.cyxcloud.shardstore.engine.log;
 
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ShardId;
