@@ -122,7 +122,7 @@ public final class ProcessTable {
     }
 
     /**
-     * Returns the CPU time of a JVM's running compiler threads, from its {@code task} directory.
+     * Returns the CPU time of a JVM's running compiler threads, given their directory in procfs.
      */
     public static double compilerCpuSeconds(Path tasks) throws IOException {
         long timeNs = 0;

@@ -150,7 +150,7 @@ public final class SalvageCommand implements Callable<Integer> {
         List<Path> roots = new ArrayList<>(directories);
         for (Path directory : directories) {
             OfflineDisks.findDisks(directory, _ -> {})
-                    .forEach(shards -> roots.add(shards.resolveSibling("")));
+                    .forEach(shards -> roots.add(shards.resolve("../..").normalize()));
         }
         return roots.stream()
                 .flatMap(directory -> Disk.in(directory).stream())
