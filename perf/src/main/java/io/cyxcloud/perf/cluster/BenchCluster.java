@@ -207,11 +207,10 @@ public final class BenchCluster implements AutoCloseable {
     public static void awaitPacked(Metadata metadata, long beforeMs) throws InterruptedException {
         for (int number = 0; number < metadata.objectPartitions(); number++) {
             int partition = number;
-            Supplier<List<?>> oldest =
-                    () -> metadata.inlineVersions(partition, beforeMs, Bytes.EMPTY, 1).versions();
+            Supplier<Bytes> oldest = () -> metadata.oldestInline(partition, beforeMs);
             // The timeout applies to each step of progress, because the backlog may be long.
-            for (List<?> seen = oldest.get(); !seen.isEmpty(); seen = oldest.get()) {
-                List<?> before = seen;
+            for (Bytes seen = oldest.get(); seen.size() > 0; seen = oldest.get()) {
+                Bytes before = seen;
                 await(() -> !oldest.get().equals(before));
             }
         }

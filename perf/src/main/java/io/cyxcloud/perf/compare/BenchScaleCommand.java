@@ -61,6 +61,11 @@ public final class BenchScaleCommand implements Callable<Integer> {
     @Nullable Path minio;
 
     @Option(
+            names = "--large",
+            description = "Instead, measure the costs per TiB with large objects. Needs 20 GB.")
+    boolean isLarge;
+
+    @Option(
             names = "--plot",
             paramLabel = "FILE",
             description = "Where to write the plots, as SVG. Default: scale.svg.")
@@ -99,10 +104,18 @@ public final class BenchScaleCommand implements Callable<Integer> {
         require(
                 minio == null || (plot == null && !keepsData),
                 "--minio supports neither --plot nor --keep");
+        require(
+                !isLarge
+                        || spec.commandLine().getParseResult().matchedOptions().stream()
+                                .allMatch(one ->
+                                        one.longestName().matches("--large|--directory|--verbose")),
+                "--large supports only --directory");
         Payload payload = new Payload((int) size.bytes(), 1);
         try (var _ = new StopSignal()) {
             progress(Checkout.OWN.name() + ": " + Checkout.OWN.description());
-            if (minio == null) {
+            if (isLarge) {
+                measureLarge();
+            } else if (minio == null) {
                 grow(payload, counts);
             } else {
                 compare(Minio.ofOption(spec, minio), payload, counts);
@@ -137,6 +150,15 @@ public final class BenchScaleCommand implements Callable<Integer> {
             } else {
                 DirectoryTree.delete(data);
             }
+        }
+    }
+
+    private void measureLarge() throws IOException, InterruptedException {
+        Path data = Files.createTempDirectory(directory.toAbsolutePath(), "cyxcloud-scale");
+        try {
+            print(spec.commandLine().getOut(), ByteCosts.measure(data, this::progress).table());
+        } finally {
+            DirectoryTree.delete(data);
         }
     }
 

@@ -21,6 +21,7 @@ public record KeySpace(S3Load load, Payload payload, String prefix) {
     /** Commits share a sync, so many in flight are cheaper. The smallest gateway admits 128. */
     private static final int CONCURRENCY = 120;
 
+    private static final int BYTES_IN_FLIGHT_MAX = 128 << 20;
     private static final int DELETE_CONCURRENCY = 4;
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
@@ -28,7 +29,7 @@ public record KeySpace(S3Load load, Payload payload, String prefix) {
     public void put(long from, long end) throws IOException, InterruptedException {
         load.runAll(
                 "store objects",
-                CONCURRENCY,
+                concurrency(),
                 end - from,
                 (session, i) -> {
                     session.put(
@@ -42,7 +43,7 @@ public record KeySpace(S3Load load, Payload payload, String prefix) {
             throws IOException, InterruptedException {
         load.runAll(
                 "read objects",
-                CONCURRENCY,
+                concurrency(),
                 count,
                 (session, i) -> {
                     long number = new SplittableRandom(seed * count + i).nextLong(storedCount);
@@ -97,6 +98,10 @@ public record KeySpace(S3Load load, Payload payload, String prefix) {
 
     public String key(long number) {
         return prefix + number % DIRECTORIES + "/" + HexFormat.of().toHexDigits(number * SPREAD);
+    }
+
+    private int concurrency() {
+        return Math.clamp(BYTES_IN_FLIGHT_MAX / payload.sizeBytes(), 1, CONCURRENCY);
     }
 
     private void requireCount(long count, long expected) throws IOException {

@@ -357,6 +357,14 @@ public interface Metadata extends AutoCloseable {
      */
     StoredVersionsResponse inlineVersions(int partition, long beforeMs, Bytes after, int countMax);
 
+    /**
+     * Returns the cursor of the first of the {@link #inlineVersions}; empty if there is none. An
+     * empty page does not prove that, because it omits versions that moved while it was read.
+     */
+    default Bytes oldestInline(int partition, long beforeMs) {
+        return inlineVersions(partition, beforeMs, Bytes.EMPTY, 1).next();
+    }
+
     /** Returns the total of one partition's {@link #inlineVersions}, of any age. */
     StoredSize unpacked(int partition);
 

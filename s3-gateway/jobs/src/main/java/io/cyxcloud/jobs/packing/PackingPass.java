@@ -199,7 +199,7 @@ final class PackingPass {
     }
 
     private static boolean hasInline(Metadata metadata, int partition, long beforeMs) {
-        return !metadata.inlineVersions(partition, beforeMs, Bytes.EMPTY, 1).versions().isEmpty();
+        return metadata.oldestInline(partition, beforeMs).size() > 0;
     }
 
     /** Returns the time before which a reason must have applied to a pack, Unix ms. */

@@ -2,6 +2,7 @@ package io.cyxcloud.s3.protocol.core;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes S3's XML documents. The JDK's stream writer is unsuitable because keys may contain
@@ -106,22 +107,26 @@ public final class XmlWriter {
     }
 
     private void escape(String text) {
+        int copied = 0;
         for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '&' -> out.append("&amp;");
-                case '<' -> out.append("&lt;");
-                case '>' -> out.append("&gt;");
-                case '"' -> out.append("&quot;");
-                default -> {
-                    boolean control = (c < 0x20 && c != '\n' && c != '\t') || c >= 0xFFFE;
-                    if (control) {
-                        out.append("&#x").append(Integer.toHexString(c)).append(';');
-                    } else {
-                        out.append(c);
-                    }
-                }
+            String reference = reference(text.charAt(i));
+            if (reference != null) {
+                out.append(text, copied, i).append(reference);
+                copied = i + 1;
             }
         }
+        out.append(text, copied, text.length());
+    }
+
+    /** Returns null for a character that needs no escaping. */
+    private static @Nullable String reference(char c) {
+        return switch (c) {
+            case '&' -> "&amp;";
+            case '<' -> "&lt;";
+            case '>' -> "&gt;";
+            case '"' -> "&quot;";
+            case '\n', '\t' -> null;
+            default -> c < 0x20 || c >= 0xFFFE ? "&#x" + Integer.toHexString(c) + ";" : null;
+        };
     }
 }
