@@ -789,4 +789,37 @@ public sealed interface ObjectCommand {
             ReplicationState state,
             RequestOrigin origin)
             implements ForVersion {}
+
+    /** Commands that raise the partition count. One that is repeated or out of turn is ignored. */
+    sealed interface ForGrowth extends ObjectCommand {
+        /** Returns the new partition count. */
+        int targetCount();
+
+        /** Returns the generation of the log from before the sender read any partition's state. */
+        long generation();
+    }
+
+    /** Takes a partition through one step of a growth. */
+    record AdvanceGrowth(CommandId commandId, int targetCount, long generation, GrowthStep step)
+            implements ForGrowth {}
+
+    /**
+     * Gives a new partition its share of one page of its parent's rows. It applies only if the
+     * partition's cursor is between {@code after} and {@code upTo}, both inclusive.
+     *
+     * @param offsetBase that of the sealed parent if this is its last page; otherwise 0
+     */
+    record AdoptRows(
+            CommandId commandId,
+            int targetCount,
+            long generation,
+            Bytes after,
+            Bytes upTo,
+            List<MovedRow> rows,
+            long offsetBase)
+            implements ForGrowth {
+        public AdoptRows {
+            rows = List.copyOf(rows);
+        }
+    }
 }

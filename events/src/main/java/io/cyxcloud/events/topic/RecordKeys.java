@@ -30,10 +30,10 @@ public final class RecordKeys {
         MessageDigest sha = MessageDigests.sha256();
         sha.update(bytes(bucket.value()), 0, Long.BYTES);
         ByteBuffer digest = ByteBuffer.wrap(sha.digest(key.getBytes(StandardCharsets.UTF_8)));
-        return bytes(
-                new UUID(
-                        digest.getLong() ^ bucket.value().getLeastSignificantBits(),
-                        digest.getLong()));
+        long high = digest.getLong() ^ bucket.value().getLeastSignificantBits();
+        long low = digest.getLong();
+        // About one hash in 50 million would be taken for the id of a pinned stream.
+        return bytes(new UUID(pinnedPartition(high, low) < 0 ? high : ~high, low));
     }
 
     public static byte[] ofBucket(BucketId bucket) {
@@ -65,10 +65,15 @@ public final class RecordKeys {
     }
 
     /**
-     * Returns the partition of a record key: its last 4 bytes, unsigned, modulo the partition
-     * count.
+     * Returns the partition of a record key: the one that a {@link StreamId#pinned} id names, or
+     * else its last 4 bytes, unsigned, modulo the partition count.
      */
     public static int partition(byte[] key, int partitionCount) {
+        ByteBuffer id = ByteBuffer.wrap(key);
+        int pinned = key.length == 16 ? pinnedPartition(id.getLong(), id.getLong()) : -1;
+        if (pinned >= 0) {
+            return pinned;
+        }
         // the last bytes of an id are random in every UUID version, the first are not
         int tail = 0;
         for (int i = Math.max(0, key.length - 4); i < key.length; i++) {
@@ -82,5 +87,9 @@ public final class RecordKeys {
                 .putLong(id.getMostSignificantBits())
                 .putLong(id.getLeastSignificantBits())
                 .array();
+    }
+
+    private static int pinnedPartition(long high, long low) {
+        return new StreamId(new UUID(high, low)).pinnedPartition();
     }
 }

@@ -359,5 +359,19 @@ public final class Topics {
         return HEARTBEATS.name().equals(topic) || ROLE_REPORTS.name().equals(topic);
     }
 
+    /**
+     * A topic that always has the partition count with which the cluster was created. Unlike the
+     * object events, it also exists during a reconciliation.
+     */
+    public static final Topic<?> WITH_INITIAL_COUNT = NOTIFICATIONS;
+
+    /**
+     * Returns whether the topic gains partitions when the cluster grows. Object events and
+     * notifications do not, so those of one key stay in order.
+     */
+    public static boolean grows(Topic<?> topic) {
+        return topic.equals(OBJECT_COMMANDS) || topic.partitioning() == Partitioning.CHUNKS;
+    }
+
     private Topics() {}
 }

@@ -17,6 +17,7 @@ import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
 import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
 import io.cyxcloud.events.object.ObjectCommand.ForBucket;
 import io.cyxcloud.events.object.ObjectCommand.ForClone;
+import io.cyxcloud.events.object.ObjectCommand.ForGrowth;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
@@ -108,6 +109,7 @@ public final class ObjectTables {
                     TrimHistory _,
                     AdvancePurge _,
                     ConfirmTime _,
+                    ForGrowth _,
                     ProposeSettings _,
                     ReleaseClaims _ ->
                     ObjectState.EMPTY;
@@ -221,6 +223,7 @@ public final class ObjectTables {
                     IdleTick _,
                     AdvancePurge _,
                     ConfirmTime _,
+                    ForGrowth _,
                     ProposeSettings _,
                     TrimHistory _ ->
                     List.of();

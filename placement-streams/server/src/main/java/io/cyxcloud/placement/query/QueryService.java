@@ -32,6 +32,8 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindKeyUses;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindLastChange;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindLastPurge;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindLayout;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindMovingRows;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectCounts;
@@ -205,6 +207,8 @@ public final class QueryService implements MetadataRoute {
                         FindHistory _,
                         FindLastChange _,
                         FindLastPurge _,
+                        FindLayout _,
+                        FindMovingRows _,
                         FindStoredSize _,
                         FindAnnotations _,
                         FindClones _,
@@ -395,6 +399,8 @@ public final class QueryService implements MetadataRoute {
             case FindHistory _ -> ObjectResponses.history(view);
             case FindLastChange find ->
                     new LastChangeResponse(view.changedMs(find.bucket(), find.key()));
+            case FindLayout _, FindMovingRows _ ->
+                    new UnavailableResponse("the partition count cannot grow");
             case FindLastPurge find ->
                     new LastPurgeResponse(view.purgedMs(find.bucket(), find.key()));
             case FindAnnotations find -> view.annotations(find);

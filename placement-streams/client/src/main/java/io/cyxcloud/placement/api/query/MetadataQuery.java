@@ -552,4 +552,10 @@ public sealed interface MetadataQuery {
      */
     record FindUnreplicated(int partition, BucketId bucket, Bytes after, int countMax)
             implements ObjectTableQuery {}
+
+    /** Requests which keys the partition owns. It is served in every phase of a growth. */
+    record FindLayout(int partition) implements ObjectTableQuery {}
+
+    /** Requests the next page of a parent's rows, and then of their changes, after a cursor. */
+    record FindMovingRows(int partition, Bytes after) implements ObjectTableQuery {}
 }

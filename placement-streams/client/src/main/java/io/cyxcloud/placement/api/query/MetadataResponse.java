@@ -15,6 +15,7 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.row.AnnotationRow;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.DeletedBucket;
+import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.placement.api.row.MarkerRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.PurgeRow;
@@ -427,4 +428,24 @@ public sealed interface MetadataResponse {
             versions = List.copyOf(versions);
         }
     }
+
+    /** The keys that a partition owns. */
+    record LayoutResponse(LayoutRow layout) implements MetadataResponse {}
+
+    /**
+     * One page of the rows that a parent's children adopt, read atomically with its layout.
+     *
+     * @param children all of its children; none unless it is copying or sealed
+     * @param isLast whether nothing followed {@code upTo}
+     */
+    record MovingRowsResponse(
+            LayoutRow layout, List<ChildRows> children, Bytes upTo, boolean isLast)
+            implements MetadataResponse {
+        public MovingRowsResponse {
+            children = List.copyOf(children);
+        }
+    }
+
+    /** The query names a key that another partition owns under this partition count. */
+    record WrongPartitionResponse(int partitionCount) implements MetadataResponse {}
 }

@@ -45,6 +45,8 @@ public enum Rejection {
     LEASE_EXPIRED,
     /** A key, a name or a count exceeds its limit. */
     INVALID_ARGUMENT,
-    /** A snapshot or fork is being created. The metadata client repeats the command. */
-    WRITES_PAUSED
+    /** A clone is being cut, or the partition count switches. The client repeats the command. */
+    WRITES_PAUSED,
+    /** Another partition owns the key. The metadata client routes the command again. */
+    WRONG_PARTITION
 }

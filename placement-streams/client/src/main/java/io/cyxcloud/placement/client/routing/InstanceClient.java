@@ -25,6 +25,8 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindKeyUses;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindLastChange;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindLastPurge;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindLayout;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindMovingRows;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectCounts;
@@ -177,6 +179,8 @@ final class InstanceClient implements AutoCloseable {
                     FindHistory _,
                     FindLastChange _,
                     FindLastPurge _,
+                    FindLayout _,
+                    FindMovingRows _,
                     FindStoredSize _,
                     FindObjectOutcome _,
                     FindBucket _,

@@ -14,6 +14,7 @@ import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
 import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
 import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
 import io.cyxcloud.events.object.ObjectCommand.ForClone;
+import io.cyxcloud.events.object.ObjectCommand.ForGrowth;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
@@ -98,6 +99,7 @@ public final class ObjectDecider {
                     TrimHistory _,
                     AdvancePurge _,
                     ConfirmTime _,
+                    ForGrowth _,
                     ProposeSettings _,
                     ReleaseClaims _ ->
                     Decision.reply(new ObjectAccepted());

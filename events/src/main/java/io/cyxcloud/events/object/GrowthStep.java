@@ -1,0 +1,17 @@
+package io.cyxcloud.events.object;
+
+/** The steps by which an object partition, the parent, hands keys to new ones, its children. */
+public enum GrowthStep {
+    /** A parent begins to journal its changes. */
+    BEGIN,
+    /** A child drops a batch of the rows that it adopted in an earlier generation of the log. */
+    CLEAR,
+    /** A parent stops changing. */
+    SEAL,
+    /** A parent takes the new count, and hides its children's rows. */
+    SWITCH,
+    /** A parent or a child accepts writes. */
+    OPEN,
+    /** A parent drops a batch of its hidden rows and its journal. */
+    PRUNE
+}

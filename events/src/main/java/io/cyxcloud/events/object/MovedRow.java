@@ -1,0 +1,7 @@
+package io.cyxcloud.events.object;
+
+import io.cyxcloud.events.value.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/** A row of an object partition's store. A null value deletes it. */
+public record MovedRow(Bytes key, @Nullable Bytes value) {}

@@ -1,0 +1,11 @@
+package io.cyxcloud.placement.api.query;
+
+import io.cyxcloud.events.object.MovedRow;
+import java.util.List;
+
+/** The rows of one page that a new partition adopts. */
+public record ChildRows(int partition, List<MovedRow> rows) {
+    public ChildRows {
+        rows = List.copyOf(rows);
+    }
+}

@@ -1,0 +1,27 @@
+package io.cyxcloud.placement.api.row;
+
+import io.cyxcloud.events.value.Bytes;
+
+/**
+ * The keys that an object partition owns. The count of partition 0 is the cluster's.
+ *
+ * @param count the partition count under which it owns keys; 0 until a child has all its rows
+ * @param targetCount the count after the current growth, or else {@code count}
+ * @param generation the generation of the log in which a child adopted its rows
+ * @param cursor the last key of the parent's store that was adopted or pruned; empty for none
+ * @param offsetBase added to command offsets wherever they must rise for a key across a growth
+ */
+public record LayoutRow(
+        GrowthPhase phase,
+        int count,
+        int targetCount,
+        long generation,
+        Bytes cursor,
+        long offsetBase) {
+    /** Returns the layout of a partition that has stored none. */
+    public static LayoutRow initial(int partition, int initialCount) {
+        return partition < initialCount
+                ? new LayoutRow(GrowthPhase.STABLE, initialCount, initialCount, 0, Bytes.EMPTY, 0)
+                : new LayoutRow(GrowthPhase.CLEARING, 0, 0, 0, Bytes.EMPTY, 0);
+    }
+}
