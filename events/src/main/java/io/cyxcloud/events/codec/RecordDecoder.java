@@ -171,7 +171,7 @@ public final class RecordDecoder<T> {
         if (partitionCount == 0) {
             partitionCount = partitionCounter.getAsInt();
         }
-        byte[] key = partitionCount == 1 ? null : RecordKeys.ofSubject(value);
+        byte[] key = RecordKeys.ofSubject(value);
         return key == null ? partition : RecordKeys.partition(key, partitionCount);
     }
 

@@ -1,5 +1,7 @@
 package io.cyxcloud.events.integrity;
 
+import java.util.List;
+
 /**
  * Events of {@code cyx.log-integrity}. A <em>generation</em> is one derivation of all metadata from
  * the source topics: a new cluster has generation 0, and each reconciliation starts a higher one.
@@ -18,6 +20,15 @@ public sealed interface IntegrityEvent {
     /** Metadata instances must stop folding: derived topics and changelogs will be deleted. */
     record ReconcileStarted(long generation, long atMs) implements IntegrityEvent {}
 
-    /** Derived topics are empty: metadata instances discard their stores and fold the log again. */
-    record ReconcileFinished(long generation, long atMs) implements IntegrityEvent {}
+    /**
+     * Derived topics are empty: metadata instances discard their stores and fold the log again.
+     *
+     * @param commandEnds the end offsets of the object commands; empty if the cluster never grew
+     */
+    record ReconcileFinished(long generation, long atMs, List<Long> commandEnds)
+            implements IntegrityEvent {
+        public ReconcileFinished {
+            commandEnds = List.copyOf(commandEnds);
+        }
+    }
 }

@@ -3,6 +3,7 @@ package io.cyxcloud.events.integrity;
 import io.cyxcloud.events.integrity.IntegrityEvent.LogDiverged;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileFinished;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileStarted;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param generation the newest generation that was started
  * @param reconciling whether its reconciliation is in progress or was interrupted
  * @param finding the first evidence that this generation diverged from the log; null if none
+ * @param commandEnds those of its {@link ReconcileFinished}
  */
-public record IntegrityState(long generation, boolean reconciling, @Nullable String finding) {
+public record IntegrityState(
+        long generation, boolean reconciling, @Nullable String finding, List<Long> commandEnds) {
     public static final IntegrityState INITIAL = new IntegrityState(0, false, null);
 
     /**
@@ -22,20 +25,26 @@ public record IntegrityState(long generation, boolean reconciling, @Nullable Str
      */
     public static final int RECORDS_KEPT = 1_000;
 
+    public IntegrityState(long generation, boolean reconciling, @Nullable String finding) {
+        this(generation, reconciling, finding, List.of());
+    }
+
     /** Returns the state after an event. Events of a superseded generation have no effect. */
     public IntegrityState apply(IntegrityEvent event) {
         boolean current = event.generation() == generation;
         return switch (event) {
             case LogDiverged diverged ->
                     current && isIntact()
-                            ? new IntegrityState(generation, false, diverged.finding())
+                            ? new IntegrityState(generation, false, diverged.finding(), commandEnds)
                             : this;
             case ReconcileStarted started ->
                     started.generation() > generation
                             ? new IntegrityState(started.generation(), true, null)
                             : this;
-            case ReconcileFinished _ ->
-                    current && reconciling ? new IntegrityState(generation, false, null) : this;
+            case ReconcileFinished finished ->
+                    current && reconciling
+                            ? new IntegrityState(generation, false, null, finished.commandEnds())
+                            : this;
         };
     }
 

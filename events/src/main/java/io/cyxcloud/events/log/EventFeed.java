@@ -6,6 +6,7 @@ import io.cyxcloud.events.codec.Redactor;
 import io.cyxcloud.events.codec.UnknownSchemaException;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -140,7 +141,7 @@ public final class EventFeed implements AutoCloseable {
 
     private void seekToStart(KafkaAccess kafka, Map<Topic<?>, Long> sinceMs) {
         sinceMs.forEach((topic, since) ->
-                partitions(partitionCount(topic))
+                partitions(topic)
                         .forEach(p -> times.put(new TopicPartition(topic.name(), p), since)));
         reader.assign(times.keySet());
         // End offsets come first, so that a record appended between the two requests is read.
@@ -204,8 +205,10 @@ public final class EventFeed implements AutoCloseable {
         return reader.partitions(topic.name()).size();
     }
 
-    private IntStream partitions(int count) {
-        return keys == null
+    private IntStream partitions(Topic<?> topic) {
+        int count = partitionCount(topic);
+        // A key's commands change their partition when the cluster grows.
+        return keys == null || topic.equals(Topics.OBJECT_COMMANDS)
                 ? IntStream.range(0, count)
                 : keys.stream()
                         .mapToInt(key -> RecordKeys.partition(key.toArray(), count))

@@ -120,6 +120,7 @@ public final class EventLog implements AutoCloseable {
             properties.putIfAbsent("metadata.max.age.ms", AWAITED_METADATA_AGE_MS);
             properties.put("socket.connection.setup.timeout.ms", AWAITED_CONNECT_MS);
         }
+        properties.putIfAbsent("metadata.max.age.ms", KafkaAccess.METADATA_AGE_MS);
         this.producer =
                 new KafkaProducer<>(
                         properties, new ByteArraySerializer(), new ByteArraySerializer());

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record KafkaAccess(
         Supplier<String> brokers, Map<String, String> properties, @Nullable LogArchive archive) {
+    /** A client that reads a topic notices its new partitions within this time. */
+    public static final int METADATA_AGE_MS = 10_000;
+
     /** The group session timeout: how long a killed member keeps its partitions. */
     static final int SESSION_MS = 10_000;
 
@@ -109,6 +112,9 @@ public record KafkaAccess(
         all.put("enable.auto.commit", false);
         all.put("isolation.level", "read_committed");
         all.put("allow.auto.create.topics", false);
+        if (!properties.containsKey("metadata.max.age.ms")) {
+            all.put("metadata.max.age.ms", METADATA_AGE_MS);
+        }
         all.putAll(overrides);
         return new KafkaConsumer<>(
                 with(all), new ByteArrayDeserializer(), new ByteArrayDeserializer());

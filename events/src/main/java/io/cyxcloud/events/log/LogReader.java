@@ -1,5 +1,7 @@
 package io.cyxcloud.events.log;
 
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -10,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -40,8 +43,11 @@ public final class LogReader implements AutoCloseable {
     static final Duration CLOSE_TIMEOUT = Duration.ofMillis(20);
 
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
-    private static final Duration FOLLOW_POLL_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration FOLLOW_POLL_TIMEOUT =
+            Duration.ofMillis(KafkaAccess.METADATA_AGE_MS);
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
+    private static final List<Topic<?>> GROWING =
+            Topics.ALL.stream().filter(Topics::grows).toList();
 
     private final Consumer<byte[], byte[]> consumer;
     private final @Nullable ArchiveFallback fallback;
@@ -189,11 +195,31 @@ public final class LogReader implements AutoCloseable {
         }
     }
 
-    /** Reads until {@link #stop} is called. */
+    /** Returns the other partitions of the selected topics that can grow. Does not block. */
+    public List<TopicPartition> unassigned() {
+        Set<TopicPartition> assigned = assignment();
+        try {
+            return GROWING.stream()
+                    .map(Topic::name)
+                    .filter(topic -> assigned.contains(new TopicPartition(topic, 0)))
+                    .flatMap(topic -> consumer.partitionsFor(topic, Duration.ZERO).stream())
+                    .map(info -> new TopicPartition(info.topic(), info.partition()))
+                    .filter(partition -> !assigned.contains(partition))
+                    .toList();
+        } catch (TimeoutException e) {
+            return List.of(); // The consumer is reconnecting, and has no metadata.
+        }
+    }
+
+    /** Reads whole topics, and the partitions that they gain, until {@link #stop} is called. */
     public void follow(Sink sink) {
         try {
             while (!stopped) {
                 nextBatch(FOLLOW_POLL_TIMEOUT).forEach(sink::accept);
+                for (TopicPartition added : unassigned()) {
+                    assign(Stream.concat(assignment().stream(), Stream.of(added)).toList());
+                    consumer.seek(added, 0);
+                }
             }
         } catch (WakeupException e) {
             if (!stopped) {

@@ -85,7 +85,7 @@ public final class RecordCursor implements AutoCloseable {
     }
 
     /** Returns the number of partitions of a topic; 0 if the topic does not exist. */
-    int partitionCount(String topic) {
+    public int partitionCount(String topic) {
         return reader.partitions(topic).size();
     }
 
@@ -134,6 +134,12 @@ public final class RecordCursor implements AutoCloseable {
     /** Returns whether an offset precedes the partition's first offset. */
     public boolean isTruncated(long offset) {
         return offset < truncatedBefore || offset < beginning();
+    }
+
+    /** Returns an offset before which all records are older than a time, in Unix ms. */
+    public long offsetAt(long timeMs) {
+        OffsetAndTimestamp first = reader.offsetsForTimes(Map.of(partition, timeMs)).get(partition);
+        return first == null ? end : first.offset();
     }
 
     /** Returns the record at exactly this offset; null if there is none. */

@@ -18,10 +18,11 @@ public final class RecordRates implements AutoCloseable {
 
     private final KafkaAccess kafka;
     private final LogReader reader;
-    private final Map<Topic<?>, List<TopicPartition>> partitions = new HashMap<>();
+    private final List<Topic<?>> topics;
 
     public RecordRates(KafkaAccess kafka, List<Topic<?>> topics) {
         this.kafka = kafka;
+        this.topics = List.copyOf(topics);
         this.reader =
                 new LogReader(
                         kafka,
@@ -32,16 +33,6 @@ public final class RecordRates implements AutoCloseable {
                                 REQUEST_TIMEOUT_MS,
                                 "request.timeout.ms",
                                 REQUEST_TIMEOUT_MS));
-        try {
-            for (Topic<?> topic : topics) {
-                partitions.put(topic, reader.partitions(topic.name()));
-            }
-            // nothing is fetched, but the consumer warns about end offsets of unassigned partitions
-            reader.assign(partitions.values().stream().flatMap(List::stream).toList());
-        } catch (KafkaException e) {
-            reader.close();
-            throw new LogUnavailableException("no broker responded: " + e.getMessage(), e);
-        }
     }
 
     /**
@@ -52,10 +43,14 @@ public final class RecordRates implements AutoCloseable {
      * @throws LogUnavailableException if no broker responds within seconds
      */
     public Map<Topic<?>, Double> perSecond(long nowMs, Duration window) {
-        List<TopicPartition> all = partitions.values().stream().flatMap(List::stream).toList();
-        Map<TopicPartition, Long> times = new HashMap<>();
-        all.forEach(partition -> times.put(partition, nowMs - window.toMillis()));
         try {
+            Map<Topic<?>, List<TopicPartition>> partitions = new HashMap<>();
+            topics.forEach(topic -> partitions.put(topic, reader.partitions(topic.name())));
+            List<TopicPartition> all = partitions.values().stream().flatMap(List::stream).toList();
+            // nothing is fetched, but the consumer warns about end offsets of unassigned partitions
+            reader.assign(all);
+            Map<TopicPartition, Long> times = new HashMap<>();
+            all.forEach(partition -> times.put(partition, nowMs - window.toMillis()));
             Map<TopicPartition, Long> startOffsets =
                     RecordCursor.offsetsSince(kafka, reader, times);
             Map<TopicPartition, Long> endOffsets = reader.endOffsets(all);

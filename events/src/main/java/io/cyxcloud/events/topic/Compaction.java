@@ -211,7 +211,8 @@ public final class Compaction {
             case UploadCompleted e -> Effect.deletes(slot(Kind.UPLOAD_END, e.upload(), 0));
             case UploadAborted e -> Effect.deletes(slot(Kind.UPLOAD_END, e.upload(), 0));
             case SharedSizeChanged e -> {
-                byte[] own = slot(Kind.SHARED_SIZE, RecordKeys.bytes(bucket.value()), 0);
+                byte[] own =
+                        slot(Kind.SHARED_SIZE, RecordKeys.bytes(bucket.value()), e.partition());
                 yield e.objectCount() == 0 && e.sizeBytes() == 0
                         ? Effect.deletes(own)
                         : Effect.sets(own);

@@ -319,19 +319,15 @@ public final class Topics {
     }
 
     private static final Set<String> OWNING_STATE =
-            Stream.of(
-                            OBJECT_COMMANDS,
-                            PLACEMENTS,
-                            SHARD_EVENTS,
-                            STREAM_EVENTS,
-                            CHUNK_EVENTS,
-                            REPAIR_EVENTS)
+            Stream.of(PLACEMENTS, SHARD_EVENTS, STREAM_EVENTS, CHUNK_EVENTS, REPAIR_EVENTS)
                     .map(Topic::baseName)
                     .collect(Collectors.toUnmodifiableSet());
 
     /**
      * Returns whether each partition of the topic is folded into state of its own, so that a record
-     * must be on the partition of its {@link RecordKeys#ofSubject subject}.
+     * must be on the partition of its {@link RecordKeys#ofSubject subject}. Object keys change
+     * their partition when the cluster grows, so only their fold can tell, and it rejects such a
+     * command.
      */
     public static boolean ownsState(Topic<?> topic) {
         return OWNING_STATE.contains(topic.baseName());
@@ -371,6 +367,15 @@ public final class Topics {
      */
     public static boolean grows(Topic<?> topic) {
         return topic.equals(OBJECT_COMMANDS) || topic.partitioning() == Partitioning.CHUNKS;
+    }
+
+    /** Returns whether growth can have moved keys from one object partition to another. */
+    public static boolean isAncestor(int from, int to, int initialCount) {
+        int count = initialCount;
+        while (count <= from) {
+            count *= 2;
+        }
+        return to > from && to % count == from;
     }
 
     private Topics() {}

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.WriteCondition.Always;
@@ -13,6 +14,7 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.StreamId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -106,10 +108,24 @@ class RecordDecoderTest {
     }
 
     @Test
-    void aCommandOnTheWrongPartitionIsForeign() {
+    void aStreamIsForeignOutsideItsPartitionWhateverCountTheDecoderKnows() {
+        var placements = RecordDecoder.strict(Topics.PLACEMENTS, () -> 1);
+        byte[] value =
+                AvroCodec.forEvents(PlacementEvent.class)
+                        .encode(
+                                new PlacementEvent.StreamAbandoned(
+                                        StreamId.pinned(new UUID(1, 3), 4), 1));
+        Headers marker = RecordMarker.of(Topics.PLACEMENTS.name(), value);
+        assertThat(placements.read(record(3, KEY, value, marker))).isPresent();
+        assertThat(placements.classify(record(0, KEY, value, marker)))
+                .isEqualTo(new Decoded.Foreign<>("StreamAbandoned belongs on partition 3"));
+    }
+
+    @Test
+    void aCommandStaysValidAfterItsKeyHasMoved() {
         int other = (OWNER + 1) % PARTITIONS;
-        assertThat(decoder.classify(record(other, KEY, VALUE, RecordMarker.of(TOPIC, VALUE))))
-                .isEqualTo(new Decoded.Foreign<>("DeleteObject belongs on partition " + OWNER));
+        assertThat(decoder.read(record(other, KEY, VALUE, RecordMarker.of(TOPIC, VALUE))))
+                .contains(COMMAND);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.integrity.IntegrityEvent.LogDiverged;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileFinished;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileStarted;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class IntegrityStateTest {
@@ -35,7 +36,7 @@ class IntegrityStateTest {
                                 new LogDiverged(0, "lost", 1),
                                 new ReconcileStarted(1, 2),
                                 new LogDiverged(0, "during", 3),
-                                new ReconcileFinished(1, 4),
+                                new ReconcileFinished(1, 4, List.of()),
                                 new LogDiverged(0, "after", 5)))
                 .isEqualTo(new IntegrityState(1, false, null));
     }
@@ -46,10 +47,10 @@ class IntegrityStateTest {
                 fold(
                         new ReconcileStarted(1, 1),
                         new ReconcileStarted(2, 2),
-                        new ReconcileFinished(1, 3));
+                        new ReconcileFinished(1, 3, List.of()));
 
         assertThat(overtaken.reconciling()).isTrue();
         assertThat(overtaken.alert().orElseThrow().message()).contains("run it again");
-        assertThat(overtaken.apply(new ReconcileFinished(2, 4)).isIntact()).isTrue();
+        assertThat(overtaken.apply(new ReconcileFinished(2, 4, List.of())).isIntact()).isTrue();
     }
 }

@@ -10,6 +10,7 @@ import io.cyxcloud.events.disk.MembershipCommand;
 import io.cyxcloud.events.disk.MembershipCommand.AdminCommand;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.ClusterMap;
@@ -38,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 final class ClusterLog implements AutoCloseable {
     private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(30);
 
-    private final CyxConfig.Kafka brokers;
     private final KafkaAccess kafka;
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<DiskId, DrainProgress> drains = new HashMap<>();
@@ -47,10 +47,8 @@ final class ClusterLog implements AutoCloseable {
     private @Nullable EventTail<ClusterMap> maps;
     private @Nullable EventTail<MembershipCommand> counts;
     private @Nullable CheckpointClient checkpoints;
-    private int partitionCount;
 
-    private ClusterLog(CyxConfig.Kafka brokers, KafkaAccess kafka) {
-        this.brokers = brokers;
+    private ClusterLog(KafkaAccess kafka) {
         this.kafka = kafka;
     }
 
@@ -61,14 +59,14 @@ final class ClusterLog implements AutoCloseable {
                 ClusterLog.class,
                 () -> {
                     if (cluster.isServing()) {
-                        return new ClusterLog(config.kafka(), cluster.context().kafka());
+                        return new ClusterLog(cluster.context().kafka());
                     }
                     SchemaSection.installSources(config);
                     try (BrokerLink broker = new BrokerLink(config.kafka())) {
                         broker.awaitBroker();
                         broker.awaitTopics();
                     }
-                    return new ClusterLog(config.kafka(), BrokerLink.access(config.kafka()));
+                    return new ClusterLog(BrokerLink.access(config.kafka()));
                 });
     }
 
@@ -92,10 +90,6 @@ final class ClusterLog implements AutoCloseable {
     Progress progress(DiskId disk) throws IOException, InterruptedException {
         return locked(() -> {
             if (counts == null) {
-                try (BrokerLink link =
-                        new BrokerLink(brokers.withBrokers(kafka.bootstrapServers()))) {
-                    partitionCount = link.partitionCounts().getOrDefault(Topics.PLACEMENTS, 0);
-                }
                 counts = new EventTail<>(kafka, Topics.MEMBERSHIP_COMMANDS, EventTail.From.NOW);
             }
             counts.drain((_, atMs, command) -> {
@@ -167,7 +161,13 @@ final class ClusterLog implements AutoCloseable {
         if (!epoch.equals(drainEpochs.put(disk, epoch))) {
             drains.remove(disk);
         }
-        return drains.computeIfAbsent(disk, _ -> new DrainProgress(partitionCount));
+        return drains.computeIfAbsent(disk, _ -> new DrainProgress(chunkPartitionCount()));
+    }
+
+    private int chunkPartitionCount() {
+        try (LogReader reader = new LogReader(kafka, Map.of())) {
+            return reader.partitions(Topics.PLACEMENTS.name()).size();
+        }
     }
 
     private <T> T locked(AdminCluster.Opener<T> read) throws IOException, InterruptedException {

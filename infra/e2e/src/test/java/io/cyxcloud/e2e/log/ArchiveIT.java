@@ -389,7 +389,7 @@ class ArchiveIT {
         append(Topics.LOG_INTEGRITY, 1, _ -> new ReconcileStarted(1, 0));
         assertThatThrownBy(() -> eager.archive(Map.of(second, 10L)))
                 .hasMessageContaining("cyxcloud recover");
-        append(Topics.LOG_INTEGRITY, 1, _ -> new ReconcileFinished(1, 0));
+        append(Topics.LOG_INTEGRITY, 1, _ -> new ReconcileFinished(1, 0, List.of()));
 
         assertThat(eager.archive(Map.of(second, 7L))).containsEntry(second, 7L);
         FileArchive archive = new FileArchive(store());

@@ -3,20 +3,18 @@ package io.cyxcloud.e2e.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.e2e.support.WriterTimestamps;
+import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
-import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
-import io.cyxcloud.events.object.WriteCondition.Always;
-import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.SchemaAdded;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.StreamId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -78,26 +76,18 @@ final class ForeignProducer implements AutoCloseable {
         }
     }
 
-    /** Writes a valid command to delete an object, but to a partition that does not own its key. */
-    void deleteOnWrongPartition(BucketId bucket, String key) throws Exception {
-        String topic = Topics.OBJECT_COMMANDS.name();
-        int count = producer.partitionsFor(topic).size();
-        int wrong = (RecordKeys.partition(RecordKeys.ofObject(bucket, key), count) + 1) % count;
+    /** Writes a valid event of a stream, but to a partition that does not own it. */
+    void abandonOnWrongPartition() throws Exception {
+        String topic = Topics.PLACEMENTS.name();
         byte[] value =
-                AvroCodec.forEvents(ObjectCommand.class)
+                AvroCodec.forEvents(PlacementEvent.class)
                         .encode(
-                                new DeleteObject(
-                                        new CommandId(UUID.randomUUID()),
-                                        bucket,
-                                        key,
-                                        new Always(),
-                                        1,
-                                        null,
-                                        false));
+                                new PlacementEvent.StreamAbandoned(
+                                        StreamId.pinned(new UUID(1, 1), 2), 1));
         remember(
                 producer.send(
                                 new ProducerRecord<>(
-                                        topic, wrong, KEY, value, RecordMarker.of(topic, value)))
+                                        topic, 0, KEY, value, RecordMarker.of(topic, value)))
                         .get());
     }
 

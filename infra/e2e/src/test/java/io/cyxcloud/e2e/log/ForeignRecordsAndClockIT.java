@@ -12,7 +12,6 @@ import io.cyxcloud.backup.restore.RestorePlanner;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.runtime.KafkaEmittedOffsets;
 import io.cyxcloud.runtime.log.RetentionBackstop;
 import io.cyxcloud.shardstore.protocol.PeerRole;
@@ -28,7 +27,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -68,7 +66,7 @@ class ForeignRecordsAndClockIT {
             asOfReadsSurvive(cluster, objects, () -> null);
 
             producer.writeEverywhere();
-            producer.deleteOnWrongPartition(new BucketId(UUID.randomUUID()), "before");
+            producer.abandonOnWrongPartition();
             producer.writeTransactions(
                     List.of(
                             Topics.BUCKET_COMMANDS,

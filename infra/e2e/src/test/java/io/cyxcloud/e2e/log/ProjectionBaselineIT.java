@@ -114,7 +114,7 @@ class ProjectionBaselineIT {
             await().atMost(WAIT_MAX).until(() -> projection.lagRecords().isEmpty());
 
             log.append(Topics.LOG_INTEGRITY, key, new ReconcileStarted(1, 0)).join();
-            log.append(Topics.LOG_INTEGRITY, key, new ReconcileFinished(1, 0)).join();
+            log.append(Topics.LOG_INTEGRITY, key, new ReconcileFinished(1, 0, List.of())).join();
             await().atMost(WAIT_MAX).until(() -> projection.lagRecords().orElse(1) == 0);
         }
         assertThat(failures).isEmpty();

@@ -84,12 +84,13 @@ final class EmptyBackup {
         return Optional.ofNullable(longest);
     }
 
-    /** Topics that are read together have the same count, unless a directory is missing. */
+    /** Topics that are read or grow together have the same count, unless a directory is missing. */
     private static boolean hasAllPartitions(Map<String, List<Long>> starts) {
         Map<Topic.Partitioning, Integer> counts = new EnumMap<>(Topic.Partitioning.class);
         for (Topic<?> topic : ExportOrder.topics()) {
             int count = starts.getOrDefault(topic.baseName(), List.of()).size();
-            if (count == 0 || counts.computeIfAbsent(topic.partitioning(), _ -> count) != count) {
+            var group = Topics.grows(topic) ? Topic.Partitioning.CHUNKS : topic.partitioning();
+            if (count == 0 || counts.computeIfAbsent(group, _ -> count) != count) {
                 return false;
             }
         }

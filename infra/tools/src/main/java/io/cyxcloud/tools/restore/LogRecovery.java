@@ -184,7 +184,7 @@ public final class LogRecovery {
     public Report run(List<Path> setAside) throws IOException, InterruptedException {
         replayJournals(setAside);
         ReplicaTail tail = new ReplicaTail(plan, setAside);
-        restore.run(plan, tail::read, backups);
+        restore.run(plan, tail, backups);
         return report(tail);
     }
 

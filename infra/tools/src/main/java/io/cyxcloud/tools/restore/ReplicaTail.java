@@ -2,6 +2,7 @@ package io.cyxcloud.tools.restore;
 
 import io.cyxcloud.backup.format.LogExport;
 import io.cyxcloud.backup.format.Offsets;
+import io.cyxcloud.backup.restore.LogRestore;
 import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.events.log.LoggedHeader;
 import io.cyxcloud.events.log.LoggedRecord;
@@ -33,7 +34,7 @@ import org.apache.kafka.common.utils.Utils;
  * Continues a backup with the later records that replicas of its log still have. Blocking and not
  * thread-safe.
  */
-public final class ReplicaTail {
+public final class ReplicaTail implements LogRestore.Records {
     /** The folds write these again, so no effect is restored without its cause. */
     private static final Set<Topic<?>> DERIVED =
             Set.of(
@@ -154,7 +155,8 @@ public final class ReplicaTail {
     }
 
     /** Passes the plan's records and then the later ones to a sink. Call it once. */
-    void read(Consumer<LoggedRecord> sink) throws IOException {
+    @Override
+    public void read(Consumer<LoggedRecord> sink) throws IOException {
         Map<TopicPartition, Saved> saved = new HashMap<>();
         plan.readRecords(record -> {
             sink.accept(record);
@@ -164,16 +166,37 @@ public final class ReplicaTail {
         for (Topic<?> topic : Topics.ALL) {
             if (!replicas.isEmpty() && !DERIVED.contains(topic)) {
                 List<Long> ends = plan.endOffsets().getOrDefault(topic.baseName(), List.of());
-                for (int index = 0; index < ends.size(); index++) {
+                int count = partitionCount(topic, ends.size());
+                for (int index = 0; index < count; index++) {
                     TopicPartition partition = new TopicPartition(topic.name(), index);
                     readAfter(
                             partition,
-                            ends.get(index),
+                            index < ends.size() ? ends.get(index) : 0,
                             saved.getOrDefault(partition, new Saved()),
                             sink);
                 }
             }
         }
+    }
+
+    /** Topics grow together and by doubling, so a missing directory hides no partition. */
+    @Override
+    public int partitionCount(Topic<?> topic, int plannedCount) {
+        int count = plannedCount;
+        while (Topics.grows(topic) && count > 0 && isExceeded(count)) {
+            count *= 2;
+        }
+        return count;
+    }
+
+    private boolean isExceeded(int count) {
+        return Topics.ALL.stream()
+                .filter(Topics::grows)
+                .anyMatch(topic ->
+                        replicas.stream()
+                                .anyMatch(replica ->
+                                        PartitionRemains.partitionCount(replica, topic.name())
+                                                > count));
     }
 
     /** Such a log has never served a request. */

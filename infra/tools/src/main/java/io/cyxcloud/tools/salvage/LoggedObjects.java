@@ -125,7 +125,7 @@ final class LoggedObjects {
                 new FoldLimits(
                         MembershipLimits.DEFAULT,
                         GarbageLimits.DEFAULT,
-                        objectPartitions,
+                        partitionCount(plan, Topics.WITH_INITIAL_COUNT),
                         partitionCount(plan, Topics.PLACEMENTS),
                         _ -> {});
         ScratchTable<LoggedRecord> commands = scratch.table(ScratchCodec.of(LoggedRecord.class));

@@ -156,6 +156,26 @@ class ReplicaTailTest {
                 .hasMessageContainingAll("no shard directory", "--without-backup");
     }
 
+    @Test
+    void readsThePartitionsOfAGrowthThatTheBackupLacks() throws IOException {
+        String topic = Topics.OBJECT_COMMANDS.baseName();
+        replica(LOG, batch(0));
+        Path root = replicas.getLast();
+        Files.createDirectory(root.resolve(topic + "-0"));
+        Files.createDirectory(root.resolve(topic + "-1"));
+        Files.move(root.resolve(TOPIC + "-0"), root.resolve(topic + "-2"));
+        var saved = new LoggedRecord(topic, 0, 0, 0, null, null, List.of());
+        var _ = new SampleExport(backup().files().under("steps/")).add(1, true, List.of(saved));
+
+        List<LoggedRecord> all = new ArrayList<>();
+        ReplicaTail tail = new ReplicaTail(plan(), replicas);
+        tail.read(all::add);
+        assertThat(all).extracting(LoggedRecord::partition).containsExactly(0, 2);
+        assertThat(tail.result().possibleLosses()).anyMatch(one -> one.startsWith(topic + "-3"));
+        assertThat(tail.partitionCount(Topics.STREAM_EVENTS, 1)).isEqualTo(4);
+        assertThat(tail.partitionCount(Topics.OBJECT_EVENTS, 1)).isOne();
+    }
+
     private void assertResumeNeedsConsent(String reason) {
         assertThatThrownBy(() -> resume(false))
                 .hasMessageContainingAll(reason, "recover --damaged --lost m2", "--without-backup");

@@ -6,7 +6,6 @@ import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.restore.LogWriter;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.integrity.IntegrityEvent;
-import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileFinished;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileStarted;
 import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.IntegrityView;
@@ -119,7 +118,7 @@ public final class LogReconciliation implements AutoCloseable {
                 base.get().write(writer, DerivedTopics.names(applicationId()), replicas);
             }
         }
-        append(new ReconcileFinished(generation, System.currentTimeMillis()));
+        append(LogWriter.finished(admin, generation));
     }
 
     /**
@@ -203,8 +202,10 @@ public final class LogReconciliation implements AutoCloseable {
     private NewTopic newTopicMatchingSource(Topic<?> derived) throws InterruptedException {
         List<TopicPartitionInfo> partitions =
                 partitions(
-                        DerivedTopics.COMMANDS_BY_EVENTS.getOrDefault(
-                                derived.baseName(), Topics.PLACEMENTS));
+                        derived.equals(Topics.OBJECT_EVENTS)
+                                ? Topics.WITH_INITIAL_COUNT
+                                : DerivedTopics.COMMANDS_BY_EVENTS.getOrDefault(
+                                        derived.baseName(), Topics.PLACEMENTS));
         int replicas = partitions.getFirst().replicas().size();
         return new NewTopic(derived.name(), partitions.size(), (short) replicas)
                 .configs(TopicDefinition.settings(derived, replicas));

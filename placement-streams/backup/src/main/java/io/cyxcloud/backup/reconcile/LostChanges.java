@@ -37,12 +37,13 @@ public final class LostChanges {
         long[] count = {0};
         try (EventAudit audit = new EventAudit(kafka)) {
             for (Topic<?> topic : Topics.ALL) {
-                if (!DerivedTopics.COMMANDS_BY_EVENTS.containsKey(topic.baseName())) {
+                Topic<?> commands = DerivedTopics.COMMANDS_BY_EVENTS.get(topic.baseName());
+                if (commands == null || partitionCounts.getOrDefault(topic, 0) == 0) {
                     continue;
                 }
                 progress.accept("comparing " + topic + " with its commands");
                 RecordDecoder<?> decoder = RecordDecoder.strict(topic);
-                for (int p = 0; p < partitionCounts.getOrDefault(topic, 0); p++) {
+                for (int p = 0; p < partitionCounts.getOrDefault(commands, 0); p++) {
                     audit.findOrphans(
                             new TopicPartition(topic.name(), p),
                             record ->

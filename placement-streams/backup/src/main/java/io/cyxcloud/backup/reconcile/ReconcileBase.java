@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Headers;
 
 /**
  * The checkpoint from which the folds continue after a loss, if the log is truncated. It is the
@@ -142,8 +143,9 @@ final class ReconcileBase {
                     .map(event -> cut.includes(record.partition(), record.offset(), event))
                     .orElse(true);
         }
-        long source = EventIds.sourceOffset(record.toConsumerRecord().headers());
-        return source >= 0 && cut.hasApplied(commands, record.partition(), source);
+        Headers headers = record.toConsumerRecord().headers();
+        long source = EventIds.sourceOffset(headers);
+        return source >= 0 && cut.hasApplied(commands, EventIds.sourcePartition(headers), source);
     }
 
     private Optional<StreamEvent> streamEvent(LoggedRecord record) {

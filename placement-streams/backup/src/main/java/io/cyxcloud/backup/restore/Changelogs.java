@@ -1,6 +1,5 @@
 package io.cyxcloud.backup.restore;
 
-import io.cyxcloud.backup.format.core.StoreImage;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.runtime.AggregateKind;
@@ -14,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -32,16 +31,23 @@ final class Changelogs {
                 store);
     }
 
-    /** Creates a topic for each store, with a partition for each of its images. */
-    static void create(Admin admin, List<StoreImage> images, int replicas)
-            throws InterruptedException {
-        Map<String, Integer> counts = new TreeMap<>();
-        images.forEach(image -> counts.merge(image.store(), image.partition() + 1, Math::max));
+    /** Creates a topic for each store, with the partitions that its input has now. */
+    static void create(Admin admin, Set<String> stores, int replicas) throws InterruptedException {
         List<NewTopic> topics = new ArrayList<>();
-        counts.forEach((store, count) ->
-                topics.add(
-                        new NewTopic(name(store), count, (short) replicas)
-                                .configs(settings(store, replicas))));
+        for (String store : stores) {
+            String input =
+                    kind(store)
+                            .map(kind -> kind.inputs().getFirst())
+                            .orElse(Topics.CHUNK_EVENTS.name());
+            // The heartbeats are not restored.
+            int count =
+                    input.equals(Topics.HEARTBEATS.name())
+                            ? 1
+                            : PartitionLeaders.awaitEndOffsets(admin, List.of(input)).size();
+            topics.add(
+                    new NewTopic(name(store), count, (short) replicas)
+                            .configs(settings(store, replicas)));
+        }
         AdminFutures.get(admin.createTopics(topics).all());
         var _ =
                 PartitionLeaders.awaitEndOffsets(

@@ -39,6 +39,11 @@ public final class LogRestore {
     public interface Records {
         /** Passes them to the sink, in offset order within each partition. */
         void read(Consumer<LoggedRecord> sink) throws IOException;
+
+        /** Returns a topic's count, which exceeds the plan's if the cluster grew after that. */
+        default int partitionCount(Topic<?> topic, int plannedCount) {
+            return plannedCount;
+        }
     }
 
     private final CyxConfig.Kafka config;
@@ -66,24 +71,26 @@ public final class LogRestore {
     public void run(RestorePlan plan, Records records, List<BackupStore> backups)
             throws IOException, InterruptedException {
         long generation = 1;
+        Map<Topic<?>, Integer> counts = partitionCounts(plan);
+        counts.replaceAll(records::partitionCount);
         Map<TopicPartition, Long> starts = new HashMap<>(plan.startOffsets());
         for (BackupStore root : backups) {
             for (LogId replaced : LogBackup.logs(root)) {
                 generation = Math.max(generation, replaced.generation() + 1);
             }
             // The access log is not restored, but must continue after its archived records.
-            for (int p = 0; p < partitionCounts(plan).getOrDefault(Topics.ACCESS_LOG, 0); p++) {
+            for (int p = 0; p < counts.getOrDefault(Topics.ACCESS_LOG, 0); p++) {
                 long end = new FileArchive(root).end(Topics.ACCESS_LOG.baseName(), p);
                 starts.merge(new TopicPartition(Topics.ACCESS_LOG.name(), p), end, Math::max);
             }
         }
         try (Admin admin = Admin.create(kafka.with(Map.of("client.id", "cyxcloud-restore")))) {
             RestoreTarget target = new RestoreTarget(admin, config);
-            target.begin(partitionCounts(plan));
+            target.begin(counts);
             try {
                 write(admin, plan, starts, records);
                 restoreGroupOffsets(admin, plan);
-                startGeneration(generation, plan.backup().id());
+                startGeneration(admin, generation, plan.backup().id());
                 target.finish();
 
             } catch (IOException | OperatorException | LogUnavailableException | KafkaException e) {
@@ -135,31 +142,28 @@ public final class LogRestore {
         }
     }
 
-    private void startGeneration(long generation, LogId source) throws InterruptedException {
+    private void startGeneration(Admin admin, long generation, LogId source)
+            throws InterruptedException {
         try (BrokerLink broker = new BrokerLink(config)) {
             var _ = broker.createTopics(); // those that are not backed up
         }
         long nowMs = System.currentTimeMillis();
         byte[] key = RecordKeys.ofText("restore");
         var started = new IntegrityEvent.ReconcileStarted(generation, nowMs);
-        var finished = new IntegrityEvent.ReconcileFinished(generation, nowMs);
+        var finished = LogWriter.finished(admin, generation);
         LogWriter.appendEvents(kafka, Topics.LOG_INTEGRITY, List.of(started, finished), _ -> key);
         var restored = new BindingEvent.LogRestored(source.cluster());
         LogWriter.appendEvents(kafka, Topics.LOG_BINDINGS, List.of(restored), _ -> key);
     }
 
-    /**
-     * Topics that are not backed up get the count of the restored topics that they are read with.
-     */
+    /** Topics that are not backed up do not grow. */
     private static Map<Topic<?>, Integer> partitionCounts(RestorePlan plan) {
         Map<String, List<Long>> unknown = new HashMap<>(plan.endOffsets());
         Map<Topic<?>, Integer> counts = new HashMap<>();
         for (Topic<?> topic : Topics.ALL) {
             List<Long> ends = unknown.remove(topic.baseName());
             if (ends == null && topic.partitioning() != Topic.Partitioning.ONE) {
-                boolean byObject = topic.partitioning() == Topic.Partitioning.OBJECTS;
-                Topic<?> like = byObject ? Topics.OBJECT_COMMANDS : Topics.PLACEMENTS;
-                ends = plan.endOffsets().get(like.baseName());
+                ends = plan.endOffsets().get(Topics.WITH_INITIAL_COUNT.baseName());
             }
             if (ends != null) {
                 counts.put(topic, ends.size());

@@ -1,14 +1,15 @@
 package io.cyxcloud.backup.restore;
 
+import io.cyxcloud.backup.format.Offsets;
 import io.cyxcloud.backup.format.core.StoreImage;
 import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileFinished;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.EventIds;
 import io.cyxcloud.placement.store.StoreKeys;
@@ -19,9 +20,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +52,19 @@ public final class LogWriter implements AutoCloseable {
     private static final int WRITE_TIMEOUT_MS = 60_000;
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
     private static final byte[] EMPTY = new byte[0];
+    private static final Map<String, String> STORES_BY_EVENTS =
+            Stream.of(AggregateKind.values())
+                    .filter(AggregateKind::repliesToCommands)
+                    .collect(
+                            Collectors.toMap(
+                                    kind -> kind.outputs().getFirst().baseName(),
+                                    AggregateKind::store));
+
+    private record StorePartition(String store, int partition) {
+        TopicPartition changelog() {
+            return new TopicPartition(Changelogs.name(store), partition);
+        }
+    }
 
     private final KafkaAccess kafka;
     private final Admin admin;
@@ -59,8 +73,8 @@ public final class LogWriter implements AutoCloseable {
     private final Map<TopicPartition, Long> next = new HashMap<>();
     private final Map<TopicPartition, Long> lastTimestampMs = new HashMap<>();
 
-    /** The last command that has events, by partition of the commands. */
-    private final Map<TopicPartition, Long> emitted = new HashMap<>();
+    /** The last command that has events. A partition needs it even if it has no image. */
+    private final Map<StorePartition, Long> emitted = new HashMap<>();
 
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
     private long writtenCount;
@@ -91,6 +105,22 @@ public final class LogWriter implements AutoCloseable {
         }
     }
 
+    /** Returns the event that lets the folds of a new generation start. */
+    public static ReconcileFinished finished(Admin admin, long generation)
+            throws InterruptedException {
+        Map<String, List<Long>> ends =
+                Offsets.byTopic(
+                        PartitionLeaders.awaitEndOffsets(
+                                admin,
+                                List.of(
+                                        Topics.OBJECT_COMMANDS.name(),
+                                        Topics.WITH_INITIAL_COUNT.name())));
+        List<Long> commands = ends.getOrDefault(Topics.OBJECT_COMMANDS.baseName(), List.of());
+        boolean hasGrown = ends.values().stream().anyMatch(other -> other.size() < commands.size());
+        return new ReconcileFinished(
+                generation, System.currentTimeMillis(), hasGrown ? commands : List.of());
+    }
+
     /** Makes partitions begin at these offsets. Call it before appending. */
     public void startAt(Map<TopicPartition, Long> offsets) throws InterruptedException {
         Padding.skipTo(kafka, admin, offsets, progress);
@@ -118,11 +148,12 @@ public final class LogWriter implements AutoCloseable {
                         record.key(),
                         record.value(),
                         record.headers()));
-        Topic<?> commands = DerivedTopics.COMMANDS_BY_EVENTS.get(logged.topic());
-        if (commands != null && RecordMarker.isPresent(record)) {
+        String store = STORES_BY_EVENTS.get(logged.topic());
+        long source = store == null ? -1 : EventIds.sourceOffset(record.headers());
+        if (store != null && source >= 0 && RecordMarker.isPresent(record)) {
             emitted.merge(
-                    new TopicPartition(commands.name(), record.partition()),
-                    EventIds.sourceOffset(record.headers()),
+                    new StorePartition(store, EventIds.sourcePartition(record.headers())),
+                    source,
                     Math::max);
         }
     }
@@ -142,30 +173,32 @@ public final class LogWriter implements AutoCloseable {
     public void writeChangelogs(
             RestorePlan plan, List<StoreImage> images, int replicas, boolean keepsEvents)
             throws IOException, InterruptedException {
-        Changelogs.create(admin, images, replicas);
+        Set<String> stores = new HashSet<>();
+        images.forEach(image -> stores.add(image.store()));
+        emitted.keySet().forEach(marked -> stores.add(marked.store()));
+        Changelogs.create(admin, stores, replicas);
         byte[] emittedKey = StoreKeys.emittedUpTo().get();
         for (StoreImage image : images) {
-            var changelog = new TopicPartition(Changelogs.name(image.store()), image.partition());
-            Optional<TopicPartition> commands = commandsOf(image);
+            var partition = new StorePartition(image.store(), image.partition());
+            TopicPartition changelog = partition.changelog();
+            boolean hasEvents = STORES_BY_EVENTS.containsValue(image.store());
             plan.backup()
                     .readRows(
                             image,
                             (key, value) -> {
-                                if (commands.isEmpty() || !Arrays.equals(key, emittedKey)) {
+                                if (!hasEvents || !Arrays.equals(key, emittedKey)) {
                                     sendRow(changelog, key, value);
                                 } else if (keepsEvents) {
                                     long marked = ByteBuffer.wrap(value).getLong();
-                                    emitted.merge(commands.get(), marked, Math::max);
+                                    emitted.merge(partition, marked, Math::max);
                                 }
                             });
-            long upTo = commands.map(emitted::get).orElse(-1L);
-            if (upTo >= 0) {
-                sendRow(
-                        changelog,
-                        emittedKey,
-                        ByteBuffer.allocate(Long.BYTES).putLong(upTo).array());
-            }
         }
+        emitted.forEach((partition, upTo) ->
+                sendRow(
+                        partition.changelog(),
+                        emittedKey,
+                        ByteBuffer.allocate(Long.BYTES).putLong(upTo).array()));
     }
 
     /**
@@ -191,13 +224,6 @@ public final class LogWriter implements AutoCloseable {
     @Override
     public void close() {
         producer.close(Duration.ZERO);
-    }
-
-    private static Optional<TopicPartition> commandsOf(StoreImage image) {
-        return Stream.of(AggregateKind.values())
-                .filter(kind -> kind.store().equals(image.store()) && kind.repliesToCommands())
-                .map(kind -> new TopicPartition(kind.inputs().getFirst(), image.partition()))
-                .findFirst();
     }
 
     private void padTo(TopicPartition partition, long offset) {

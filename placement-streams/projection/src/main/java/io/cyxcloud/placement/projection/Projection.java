@@ -164,7 +164,7 @@ public final class Projection implements AutoCloseable {
         return state;
     }
 
-    /** Returns when the projection is closed, or the log's integrity changes. */
+    /** Returns when the projection is closed, or the log's integrity or partitions change. */
     private void follow(Connection database, ProjectionLogReader log, IntegrityView integrity)
             throws SQLException, InterruptedException {
         IntegrityState intact = awaitIntact(integrity);
@@ -175,7 +175,7 @@ public final class Projection implements AutoCloseable {
         long lastLoggedNs = System.nanoTime();
         long lastPurgeNs = lastLoggedNs - ACCESS_LOG_PURGE_INTERVAL.toNanos();
         boolean caughtUp = false;
-        while (!thread.isStopping() && integrity.state().equals(intact)) {
+        while (!thread.isStopping() && integrity.state().equals(intact) && !log.hasGrown()) {
             if (System.nanoTime() - lastPurgeNs >= ACCESS_LOG_PURGE_INTERVAL.toNanos()) {
                 lastPurgeNs = System.nanoTime();
                 ProjectionDatabase.deleteAccessLogBefore(

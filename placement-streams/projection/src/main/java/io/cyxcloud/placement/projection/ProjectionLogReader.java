@@ -147,6 +147,11 @@ final class ProjectionLogReader implements AutoCloseable {
         return first == null ? initialEndOffsets.getOrDefault(partition, 0L) : first.offset();
     }
 
+    /** Returns whether a topic has gained partitions since the last {@link #seek}. */
+    boolean hasGrown() {
+        return !reader.unassigned().isEmpty();
+    }
+
     /** Returns the next batch, which may be empty. Blocks for up to half a second. */
     ProjectionBatch read() {
         try {

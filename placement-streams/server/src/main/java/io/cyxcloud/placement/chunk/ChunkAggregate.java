@@ -106,7 +106,13 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
         this.disks = new DiskScanner(tables, scannedChunksPerStepMax);
         this.packs = new PackTables(context.rows(), watermarks::limits);
         this.copies = new CopyTables(context.rows(), tables, watermarks::limits);
-        this.trims = new TrimScan(context.rows(), tables, packs, watermarks::limits);
+        this.trims =
+                new TrimScan(
+                        context.rows(),
+                        tables,
+                        packs,
+                        watermarks::limits,
+                        limits.objectPartitionCount());
         this.quorums = new QuorumWatch(tables, this);
         this.view = openView.apply(this);
         this.sweepPunctuator =

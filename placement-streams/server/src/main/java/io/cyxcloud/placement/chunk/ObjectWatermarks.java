@@ -81,8 +81,11 @@ final class ObjectWatermarks {
         timeMs = first == null ? 0 : first.watermarkMs();
         highestMs = timeMs;
         FoldSettings merged = settingsOf(first);
-        for (int partition = 1; first != null && partition < first.partitionCount(); partition++) {
+        int count = first == null ? 0 : first.partitionCount();
+        for (int partition = 1; partition < count; partition++) {
             WatermarkRow row = tables.watermark(partition);
+            // In a growth, a partition's watermark covers its children until it has the new count.
+            count = row == null ? count : Math.max(count, row.partitionCount());
             long upToMs = row == null ? 0 : row.watermarkMs();
             timeMs = Math.min(timeMs, upToMs);
             highestMs = Math.max(highestMs, upToMs);

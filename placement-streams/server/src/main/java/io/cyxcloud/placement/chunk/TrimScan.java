@@ -2,6 +2,7 @@ package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.chunk.core.StreamFold;
@@ -35,10 +36,18 @@ final class TrimScan {
     private final ChunkTables tables;
     private final PackTables packs;
     private final Supplier<GarbageLimits> limits;
+    private final int initialCount;
+    private final Map<Integer, HistoryTrimmed> received = new HashMap<>();
     private final Map<Integer, HistoryTrimmed> trims = new HashMap<>();
     private @Nullable Bytes cursor;
 
-    TrimScan(Rows rows, ChunkTables tables, PackTables packs, Supplier<GarbageLimits> limits) {
+    TrimScan(
+            Rows rows,
+            ChunkTables tables,
+            PackTables packs,
+            Supplier<GarbageLimits> limits,
+            int initialCount) {
+        this.initialCount = initialCount;
         this.limits = limits;
         this.packs = packs;
         this.rows = rows;
@@ -49,23 +58,49 @@ final class TrimScan {
                 StoreKeys.after(table),
                 (_, row) -> {
                     HistoryTrimmed trim = TRIM.decode(row);
-                    trims.put(trim.partition(), trim);
+                    received.put(trim.partition(), trim);
                     return true;
                 });
+        limitToDescendants();
         cursor = rows.findBytes(ChunkKeys.trimScan()) == null ? null : ChunkKeys.dueBefore(0);
     }
 
     /** Stores a trim and restarts the scan. A duplicate or an older trim has no effect. */
     void apply(HistoryTrimmed trim) {
-        HistoryTrimmed before = trims.get(trim.partition());
+        HistoryTrimmed before = received.get(trim.partition());
         if (before != null
                 && before.beforeMs() >= trim.beforeMs()
                 && before.offset() >= trim.offset()) {
             return;
         }
-        trims.put(trim.partition(), trim);
+        received.put(trim.partition(), trim);
         rows.put(TRIM, ChunkKeys.trim(trim.partition()), trim);
+        limitToDescendants();
         restart();
+    }
+
+    /** What a partition released before a growth may now be in the history of a new one. */
+    private void limitToDescendants() {
+        int count =
+                received.values().stream().mapToInt(HistoryTrimmed::partitionCount).max().orElse(0);
+        received.forEach((partition, trim) -> {
+            long beforeMs = trim.beforeMs();
+            for (int child = initialCount; child < count; child++) {
+                if (Topics.isAncestor(partition, child, initialCount)) {
+                    HistoryTrimmed other = received.get(child);
+                    beforeMs = Math.min(beforeMs, other == null ? 0 : other.beforeMs());
+                }
+            }
+            trims.put(
+                    partition,
+                    new HistoryTrimmed(
+                            partition,
+                            trim.offset(),
+                            beforeMs,
+                            trim.backedUpMs(),
+                            trim.partitionCount(),
+                            trim.atMs()));
+        });
     }
 
     /** Starts the scan again. It also moves the due times to the current history window. */

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 /** The topics that a reconciliation deletes, because the folds can derive them again. */
 public final class DerivedTopics {
     /**
-     * The command topic by the base name of each event topic. Their partitions correspond one to
-     * one.
+     * The command topic by the base name of each event topic. A command's events are in its
+     * partition modulo the event topic's count.
      */
     public static final Map<String, Topic<?>> COMMANDS_BY_EVENTS =
             Map.of(

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * command's offset and checksum. An event whose command is not in the log is an <em>orphan</em>: it
  * records a change that was lost. A truncated record is not lost, because a checkpoint covers it.
  *
+ * <p>Events are selected by their topic and the partition of their commands.
+ *
  * <p>Blocking; for one thread. Methods throw {@link org.apache.kafka.common.KafkaException} if a
  * partition's leader does not respond.
  */
@@ -47,6 +49,10 @@ public final class EventAudit implements AutoCloseable {
     private final RecordCursor events;
     private final RecordCursor commands;
     private final Map<String, RecordDecoder<?>> decoders = new HashMap<>();
+    private int sourcePartition;
+
+    /** The number of command partitions that write to the open event partition. */
+    private int sourceCount;
 
     public EventAudit(KafkaAccess kafka) {
         this(RecordCursor.uncommitted(kafka, TIMEOUT), RecordCursor.uncommitted(kafka, TIMEOUT));
@@ -86,7 +92,12 @@ public final class EventAudit implements AutoCloseable {
     Optional<String> checkEvents(TopicPartition partition, long emitted) {
         long end = open(partition);
         long from = Math.max(0, end - LOOK_BACK);
-        while (from > 0 && !reachesBackTo(next(from), emitted) && !events.isTruncated(from)) {
+        // A new or idle partition must not search all events of the others.
+        boolean searches = sourceCount == 1 || (emitted >= 0 && !commands.isTruncated(emitted));
+        while (searches
+                && from > 0
+                && !reachesBackTo(next(from), emitted)
+                && !events.isTruncated(from)) {
             from = Math.max(0, end - 2 * (end - from));
         }
         boolean present = emitted < 0;
@@ -102,6 +113,7 @@ public final class EventAudit implements AutoCloseable {
         }
         // Truncation removes a prefix, so it leaves no events of earlier commands.
         return present
+                        || !searches
                         || precedes(from, emitted)
                         || (!hasEarlier && events.beginning() > 0)
                         || commands.isTruncated(emitted)
@@ -142,7 +154,7 @@ public final class EventAudit implements AutoCloseable {
      * after a pause appends aborted events of older commands, so events are not always in order.
      */
     private boolean precedes(long offset, long command) {
-        var event = next(Math.max(0, offset - ABORTED_MAX));
+        var event = next(Math.max(0, offset - ABORTED_MAX * sourceCount));
         while (event != null && event.offset() < offset && source(event) != command) {
             event = next(event.offset() + 1);
         }
@@ -154,20 +166,29 @@ public final class EventAudit implements AutoCloseable {
      * that the commands' end offset covers all events.
      */
     private long open(TopicPartition partition) {
-        long end = events.open(partition);
+        sourcePartition = partition.partition();
+        long end = events.open(EventIds.eventPartition(events, partition.topic(), sourcePartition));
         String source =
                 requireNonNull(
                                 DerivedTopics.COMMANDS_BY_EVENTS.get(
                                         TopicPrefix.strip(partition.topic())))
                         .name();
-        var _ = commands.open(new TopicPartition(source, partition.partition()));
+        var _ = commands.open(new TopicPartition(source, sourcePartition));
+        sourceCount =
+                Math.max(
+                        1,
+                        commands.partitionCount(source)
+                                / Math.max(1, events.partitionCount(partition.topic())));
         return end;
     }
 
     /** Returns the first event at or after an offset. Foreign records are not events. */
     private @Nullable ConsumerRecord<byte[], byte[]> next(long offset) {
         ConsumerRecord<byte[], byte[]> record = events.from(offset);
-        while (record != null && (source(record) < 0 || isForeign(record))) {
+        while (record != null
+                && (EventIds.sourcePartition(record.headers()) != sourcePartition
+                        || source(record) < 0
+                        || isForeign(record))) {
             record = events.from(record.offset() + 1);
         }
         return record;

@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,11 +74,14 @@ public final class MembershipAggregate implements Aggregate<Void> {
     private final Rows rows;
     private final OpenPartition<Void> open;
     private final MembershipDecider membership;
+    private final FoldLimits limits;
+    private int chunkPartitionCount;
     private int previousDeferredFailures;
     private @Nullable DisksDown lastDisksDown;
 
     public MembershipAggregate(FoldContext context, FoldLimits limits) {
         this.context = context;
+        this.limits = limits;
         this.rows = context.rows();
         this.open = new OpenPartition<>(context.partition(), -1, null);
         ClusterMap map = rows.find(MAP, StoreKeys.clusterMap());
@@ -152,6 +156,11 @@ public final class MembershipAggregate implements Aggregate<Void> {
     }
 
     private void tick(long nowMs) {
+        if (chunkPartitionCount < limits.chunkPartitionCount()) {
+            chunkPartitionCount = limits.chunkPartitionCount();
+            membership.onGrowth(chunkPartitionCount);
+            lastDisksDown = null;
+        }
         context.apply(change(membership.tick(nowMs), nowMs));
         context.apply(new Change<>(() -> {}, () -> disksDown(nowMs)));
         int deferredFailures = membership.deferredFailureCount();
@@ -214,10 +223,14 @@ public final class MembershipAggregate implements Aggregate<Void> {
             return List.of();
         }
         lastDisksDown = current;
-        SinkKey key = new SinkKey(SinkKey.ALL, RecordKeys.ofText("disks-down"));
-        return List.of(
-                STREAM_EVENTS.record(
-                        key, current, nowMs, EventIds.of("disks-down/" + map.epoch())));
+        return IntStream.range(0, chunkPartitionCount)
+                .mapToObj(to ->
+                        STREAM_EVENTS.record(
+                                new SinkKey(to, RecordKeys.ofText("disks-down")),
+                                current,
+                                nowMs,
+                                EventIds.of("disks-down/" + map.epoch())))
+                .toList();
     }
 
     private static List<DiskId> ids(ClusterMap map, Predicate<DiskInfo> filter) {

@@ -364,7 +364,9 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
             return List.of();
         }
         if (lastNotified == null) {
-            lastNotified = limits.emittedOffsets().origin(Topics.NOTIFICATIONS, at.partition());
+            lastNotified =
+                    limits.emittedOffsets()
+                            .origin(Topics.NOTIFICATIONS, at.partition(), at.timestampMs());
         }
         return lastNotified.covers(at.offset(), at.timestampMs())
                 ? List.of()

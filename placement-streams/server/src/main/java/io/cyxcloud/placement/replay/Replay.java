@@ -3,6 +3,7 @@ package io.cyxcloud.placement.replay;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.log.RecordCursor;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.query.PartitionDigest;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
@@ -114,7 +115,7 @@ public final class Replay {
                 new FoldLimits(
                         MembershipLimits.DEFAULT,
                         GarbageLimits.DEFAULT,
-                        reader.partitions(AggregateKind.OBJECTS.inputs().getFirst()).size(),
+                        reader.partitions(Topics.WITH_INITIAL_COUNT.name()).size(),
                         reader.partitions(AggregateKind.CHUNKS.inputs().getFirst()).size(),
                         _ -> {});
         try (ReplayedTable folded = new ReplayedTable(table, limits);

@@ -34,8 +34,11 @@ public interface EmittedOffsets {
      */
     long sourceOffset(Topic<?> events, int partition);
 
-    /** Returns the command that the last event of a partition was derived from. */
-    default Origin origin(Topic<?> events, int partition) {
+    /**
+     * Returns the last command of a partition that has events. It may miss those before a time, in
+     * Unix ms.
+     */
+    default Origin origin(Topic<?> events, int partition, long sinceMs) {
         return Origin.NONE;
     }
 

@@ -1,9 +1,12 @@
 package io.cyxcloud.placement.runtime;
 
+import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.topic.TopicPrefix;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -21,6 +24,7 @@ public final class EventIds {
     static final String SOURCE_CHECKSUM_HEADER = "cyx-source-crc";
 
     private static final int PARTS = 4;
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
     private EventIds() {}
 
@@ -50,12 +54,30 @@ public final class EventIds {
 
     /** Returns the offset of the record that an event was derived from; -1 if it names none. */
     public static long sourceOffset(Headers headers) {
+        return number(headers, 2);
+    }
+
+    /**
+     * Returns the partition of that record; -1 if it names none. After a growth, several partitions
+     * of object commands share one of events.
+     */
+    public static int sourcePartition(Headers headers) {
+        return (int) number(headers, 1);
+    }
+
+    /** Returns the partition of a topic that has the events of a partition of commands. */
+    public static TopicPartition eventPartition(RecordCursor log, String topic, int source) {
+        int count = log.partitionCount(topic);
+        return new TopicPartition(topic, count == 0 ? source : source % count);
+    }
+
+    private static long number(Headers headers, int part) {
         Header id = headers.lastHeader(EVENT_ID_HEADER);
         if (id == null || id.value() == null) {
             return -1;
         }
         String[] parts = new String(id.value(), StandardCharsets.UTF_8).split("/", -1);
-        boolean wellFormed = parts.length == PARTS && parts[2].matches("[0-9]{1,18}");
-        return wellFormed ? Long.parseLong(parts[2]) : -1;
+        boolean wellFormed = parts.length == PARTS && NUMBER.matcher(parts[part]).matches();
+        return wellFormed ? Long.parseLong(parts[part]) : -1;
     }
 }

@@ -4,6 +4,7 @@ import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.ListeningClock;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
 
 /**
  * The configuration of the topology.
@@ -11,7 +12,7 @@ import java.util.function.IntConsumer;
  * @param garbage applies only until the log has settings. It must not come from the configuration,
  *     or a replay would depend on it
  * @param objectPartitionCount the number of partitions of the object command topic
- * @param chunkPartitionCount the number of partitions of the placement topic
+ * @param chunkPartitions returns the current partition count of the placements, without blocking
  * @param sendIdleTick appends a {@code IdleTick} command to an idle object partition; must not
  *     block for long
  * @param emittedOffsets queried by tasks that start with an empty store
@@ -21,7 +22,7 @@ public record FoldLimits(
         MembershipLimits membership,
         GarbageLimits garbage,
         int objectPartitionCount,
-        int chunkPartitionCount,
+        IntSupplier chunkPartitions,
         IntConsumer sendIdleTick,
         EmittedOffsets emittedOffsets,
         ListeningClock listening) {
@@ -36,9 +37,13 @@ public record FoldLimits(
                 membership,
                 garbage,
                 objectPartitionCount,
-                chunkPartitionCount,
+                () -> chunkPartitionCount,
                 sendIdleTick,
                 EmittedOffsets.NONE,
                 new ListeningClock());
+    }
+
+    public int chunkPartitionCount() {
+        return chunkPartitions.getAsInt();
     }
 }

@@ -10,7 +10,6 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -19,6 +18,12 @@ import org.apache.kafka.common.TopicPartition;
 public final class KafkaEmittedOffsets implements EmittedOffsets {
     /** Outlasts the election of a new leader, because a failure restarts the stream thread. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    /**
+     * A search passes this many events of other partitions. It must end within the thread's
+     * transaction, and a miss only repeats notifications.
+     */
+    private static final long SHARED_OFFSETS_MAX = 65_536;
 
     private static final RecordDecoder<ClusterMap> MAP = RecordDecoder.strict(Topics.CLUSTER_MAP);
 
@@ -32,41 +37,49 @@ public final class KafkaEmittedOffsets implements EmittedOffsets {
     }
 
     @Override
-    public ClusterMap clusterMap() {
-        return last(
-                        new TopicPartition(Topics.CLUSTER_MAP.name(), 0),
-                        record -> isOwnRecord(MAP, record))
+    public synchronized ClusterMap clusterMap() {
+        var maps = new TopicPartition(Topics.CLUSTER_MAP.name(), 0);
+        return cursor.use(log ->
+                        Optional.ofNullable(
+                                log.last(log.open(maps), record -> isOwnRecord(MAP, record))))
                 .flatMap(MAP::read)
                 .orElse(ClusterMap.EMPTY);
     }
 
+    /** A partition that a growth added has no events yet, unless a restore has marked its store. */
     @Override
-    public long sourceOffset(Topic<?> events, int partition) {
-        return origin(events, partition).offset();
+    public synchronized long sourceOffset(Topic<?> events, int partition) {
+        return partition < cursor.use(log -> log.partitionCount(events.name()))
+                ? origin(events, partition, 0).offset()
+                : -1;
     }
 
     @Override
-    public Origin origin(Topic<?> events, int partition) {
+    public synchronized Origin origin(Topic<?> events, int partition, long sinceMs) {
+        return cursor.use(log -> origin(log, events, partition, sinceMs));
+    }
+
+    private static Origin origin(RecordCursor log, Topic<?> events, int partition, long sinceMs) {
         RecordDecoder<?> decoder = RecordDecoder.strict(events);
-        return last(
-                        new TopicPartition(events.name(), partition),
+        long end = log.open(EventIds.eventPartition(log, events.name(), partition));
+        long floor = Math.max(end - SHARED_OFFSETS_MAX, log.offsetAt(sinceMs));
+        ConsumerRecord<byte[], byte[]> last =
+                log.last(
+                        end,
                         record ->
-                                EventIds.sourceOffset(record.headers()) >= 0
-                                        && isOwnRecord(decoder, record))
-                .map(record ->
-                        new Origin(EventIds.sourceOffset(record.headers()), record.timestamp()))
-                .orElse(Origin.NONE);
+                                (record.offset() < floor
+                                                || EventIds.sourcePartition(record.headers())
+                                                        == partition)
+                                        && EventIds.sourceOffset(record.headers()) >= 0
+                                        && isOwnRecord(decoder, record));
+        return last == null || EventIds.sourcePartition(last.headers()) != partition
+                ? Origin.NONE
+                : new Origin(EventIds.sourceOffset(last.headers()), last.timestamp());
     }
 
     private static boolean isOwnRecord(
             RecordDecoder<?> decoder, ConsumerRecord<byte[], byte[]> record) {
         Decoded<?> decoded = decoder.classify(record);
         return decoded instanceof Decoded.Valid || decoded instanceof Decoded.Newer;
-    }
-
-    private synchronized Optional<ConsumerRecord<byte[], byte[]>> last(
-            TopicPartition partition, Predicate<ConsumerRecord<byte[], byte[]>> filter) {
-        return cursor.use(
-                opened -> Optional.ofNullable(opened.last(opened.open(partition), filter)));
     }
 }

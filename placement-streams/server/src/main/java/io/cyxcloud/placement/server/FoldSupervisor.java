@@ -11,9 +11,12 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.integrity.LogMonitor;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.LogEvidence;
 import io.cyxcloud.placement.store.live.KafkaChangelogs;
+import io.cyxcloud.placement.store.live.KafkaChangelogs.Turn;
 import io.cyxcloud.placement.store.live.LiveStores;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -250,12 +254,37 @@ final class FoldSupervisor implements AutoCloseable {
             nextCheckNs = System.nanoTime();
             evidence.reset();
             Optional.ofNullable(state.finding()).ifPresent(evidence::report);
+            changelogs.setTurns(turns(state.commandEnds()));
             streams = startFolds();
         }
         if (state.finding() != null) {
             // a finding by another instance suspends deletion here too
             evidence.report(state.finding());
         }
+    }
+
+    /**
+     * When a growth is folded again, a partition waits for those from which it has its keys. It
+     * could otherwise release a stream before they reference it.
+     */
+    private Map<TopicPartition, Turn> turns(List<Long> commandEnds) {
+        String group = PlacementService.applicationId();
+        String changelog = DerivedTopics.changelog(group, AggregateKind.OBJECTS.store());
+        int initialCount =
+                commandEnds.isEmpty() ? 0 : log.partitionCount(Topics.WITH_INITIAL_COUNT);
+        Map<TopicPartition, Turn> turns = new HashMap<>();
+        for (int child = initialCount; child < commandEnds.size(); child++) {
+            Map<TopicPartition, Long> ends = new HashMap<>();
+            for (int p = 0; p < child; p++) {
+                if (Topics.isAncestor(p, child, initialCount)) {
+                    ends.put(
+                            new TopicPartition(Topics.OBJECT_COMMANDS.name(), p),
+                            commandEnds.get(p));
+                }
+            }
+            turns.put(new TopicPartition(changelog, child), new Turn(group, ends));
+        }
+        return turns;
     }
 
     private KafkaStreams startFolds() {

@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.server;
 
+import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.placement.clock.ClockMonitor;
 import io.cyxcloud.placement.runtime.NotServedException;
@@ -56,7 +57,7 @@ final class PartitionMonitor implements AutoCloseable {
     private static void attempt(Runnable step) {
         try {
             step.run();
-        } catch (NotServedException | KafkaException e) {
+        } catch (NotServedException | KafkaException | LogUnavailableException e) {
             LOG.debug("a partition has moved or a broker is unavailable", e);
         } catch (RuntimeException e) {
             LOG.warn("a partition check failed and will be retried", e);

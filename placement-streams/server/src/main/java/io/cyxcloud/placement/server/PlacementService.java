@@ -52,6 +52,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
@@ -84,6 +85,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
 
     private final LifecycleSweep lifecycles;
     private final PartitionMonitor monitor;
+    private final AtomicInteger chunkPartitionCount = new AtomicInteger();
     private volatile @Nullable FoldClients clients;
     private volatile boolean isAbandoned;
 
@@ -96,6 +98,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
             LocalBrokers brokers) {
         this.endpoint = config.endpoint();
         this.log = log;
+        countChunkPartitions();
         FoldLimits limits = limits(config.rules(), log);
         var changelogs = new KafkaChangelogs(kafka, this::liveBrokers);
         stores =
@@ -164,7 +167,10 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
                 new PartitionMonitor(
                         new EmptyOffsets(served, kafka),
                         new ClockMonitor(served, CommandLog.of(log), config.rules().downtimeMax()),
-                        () -> proposer.step(folds.isPaused(), instances(), System.nanoTime()));
+                        () -> {
+                            countChunkPartitions();
+                            proposer.step(folds.isPaused(), instances(), System.nanoTime());
+                        });
     }
 
     /**
@@ -383,12 +389,17 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
         return endOffsets.liveBrokers();
     }
 
+    /** Blocks while the brokers are away, so the stream threads use the last result. */
+    private void countChunkPartitions() {
+        chunkPartitionCount.accumulateAndGet(log.partitionCount(Topics.PLACEMENTS), Math::max);
+    }
+
     private FoldLimits limits(PlacementRules rules, EventLog log) {
         return new FoldLimits(
                 rules.membership(),
                 GarbageLimits.DEFAULT,
-                log.partitionCount(Topics.OBJECT_COMMANDS),
-                log.partitionCount(Topics.PLACEMENTS),
+                log.partitionCount(Topics.WITH_INITIAL_COUNT),
+                chunkPartitionCount::get,
                 partition -> sendIdleTick(log, partition),
                 new KafkaEmittedOffsets(this::liveBrokers),
                 new ListeningClock());

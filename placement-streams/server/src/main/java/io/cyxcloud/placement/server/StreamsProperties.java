@@ -132,6 +132,9 @@ final class StreamsProperties {
 
     private static void configureStandalone(String name, Map<String, Object> p) {
         p.putAll(StreamsClients.stallTimeouts(STANDALONE_TRANSACTION_TIMEOUT_MS));
+        p.put(
+                StreamsConfig.mainConsumerPrefix(ConsumerConfig.METADATA_MAX_AGE_CONFIG),
+                KafkaAccess.METADATA_AGE_MS);
         p.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG), name);
         p.put(
                 StreamsConfig.restoreConsumerPrefix(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG),

@@ -48,7 +48,7 @@ class DuplicateEmissionTest {
                 }
 
                 @Override
-                public Origin origin(Topic<?> events, int partition) {
+                public Origin origin(Topic<?> events, int partition, long sinceMs) {
                     return new Origin(2, Long.MAX_VALUE);
                 }
             };

@@ -155,6 +155,35 @@ final class HistoryTrimTest {
         assertThat(deleted()).containsExactly(stream(2));
     }
 
+    @Test
+    void aReleaseFromBeforeAGrowthWaitsForTheTrimOfTheChild() {
+        put("key", 1);
+        delete("key");
+        fold();
+        long offset = commandCount;
+        streams.append(new StreamEvent.HistoryTrimmed(1, offset, 0, 0, 2, ++nowMs), nowMs);
+        streams.append(new StreamEvent.HistoryTrimmed(0, offset, nowMs, 0, 2, nowMs), nowMs);
+        fold();
+        chunks.restart();
+        assertThat(deleted()).isEmpty();
+
+        streams.append(new StreamEvent.HistoryTrimmed(1, offset + 1, nowMs, 0, 2, nowMs), nowMs);
+        assertThat(deleted()).containsExactly(stream(1));
+    }
+
+    @Test
+    void aLeaseEndsOnlyWhenTheChildrenOfAnyPartitionHavePassedIt() {
+        place(1);
+        nowMs += 2 * 86_400_000;
+        streams.append(new StreamEvent.ObjectWatermark(0, 2, nowMs), nowMs);
+        streams.append(new StreamEvent.ObjectWatermark(1, 4, nowMs), nowMs);
+        streams.append(new StreamEvent.ObjectWatermark(2, 4, nowMs), nowMs);
+        assertThat(deleted()).isEmpty();
+
+        streams.append(new StreamEvent.ObjectWatermark(3, 4, nowMs), nowMs);
+        assertThat(deleted()).containsExactly(stream(1));
+    }
+
     private void confirmTime() {
         commands.append(new ConfirmTime(Given.command(++commandCount), nowMs), nowMs);
     }

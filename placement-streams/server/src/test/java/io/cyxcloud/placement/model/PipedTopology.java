@@ -65,7 +65,7 @@ final class PipedTopology implements AutoCloseable {
                         MembershipLimits.DEFAULT,
                         GarbageLimits.DEFAULT,
                         1,
-                        1,
+                        () -> 1,
                         _ -> {},
                         emittedOffsets,
                         new ListeningClock());

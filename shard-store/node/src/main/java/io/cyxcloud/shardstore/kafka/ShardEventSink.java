@@ -13,4 +13,9 @@ public interface ShardEventSink {
     CompletableFuture<?> publish(ShardEvent event);
 
     CompletableFuture<?> publish(Heartbeat heartbeat);
+
+    /** Publishes a change that was just requested, so that its partition certainly exists. */
+    default CompletableFuture<?> publishNew(ShardEvent event) {
+        return publish(event);
+    }
 }

@@ -250,7 +250,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
         List<DurableChange> remaining = List.copyOf(window);
         while (!remaining.isEmpty()) {
             List<CompletableFuture<?>> appends = new ArrayList<>();
-            remaining.forEach(shard -> appends.add(append(event(shard))));
+            remaining.forEach(shard -> appends.add(append(event(shard), false)));
             List<DurableChange> retries = new ArrayList<>();
             for (int i = 0; i < remaining.size(); i++) {
                 if (!succeeded(appends.get(i))) {
@@ -353,7 +353,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
 
     private void publish(UnpublishedChanges.Entry entry) {
         var _ =
-                append(event(entry.change))
+                append(event(entry.change), true)
                         .whenComplete((done, failure) -> {
                             if (failure == null) {
                                 unpublished.markPublished(entry);
@@ -381,7 +381,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
         for (ShardEvent event = reports.poll(); event != null; event = reports.poll()) {
             ShardEvent reported = event;
             var _ =
-                    append(reported)
+                    append(reported, false)
                             .whenComplete((done, failure) -> {
                                 if (failure != null) {
                                     LOG.warn("failed to publish {}", reported, failure);
@@ -390,9 +390,9 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
         }
     }
 
-    private CompletableFuture<?> append(ShardEvent event) {
+    private CompletableFuture<?> append(ShardEvent event, boolean isNew) {
         try {
-            return eventSink.publish(event);
+            return isNew ? eventSink.publishNew(event) : eventSink.publish(event);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -52,6 +52,9 @@ public final class MetadataInventory {
         ChunkId chunk = shard.chunk();
         int partition =
                 RecordKeys.partition(RecordKeys.ofStream(chunk.stream()), source.partitions());
+        if (partition >= source.partitions()) {
+            return Optional.empty(); // The log was restored from before a growth.
+        }
         return source.held(partition, chunk, 1).shards().stream()
                 .filter(held -> held.shard().equals(shard))
                 .findFirst();

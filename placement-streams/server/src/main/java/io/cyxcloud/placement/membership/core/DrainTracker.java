@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class DrainTracker {
     private static final int EMPTY_SCANS_MIN = 2;
 
-    private final int partitionCount;
     private final long drainMsMin;
     private final Map<DiskId, Map<Integer, Integer>> emptyScans = new HashMap<>();
+    private int partitionCount;
     private long fromEpoch;
 
     /**
@@ -73,6 +73,10 @@ final class DrainTracker {
     void reset(long epoch) {
         emptyScans.clear();
         fromEpoch = epoch;
+    }
+
+    void grow(int newCount) {
+        partitionCount = newCount;
     }
 
     private boolean isDrained(Map<Integer, Integer> counts) {

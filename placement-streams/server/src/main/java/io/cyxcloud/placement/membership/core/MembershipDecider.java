@@ -90,6 +90,11 @@ public final class MembershipDecider {
         this.drains = new DrainTracker(chunkPartitionCount, limits.drainMsMin());
     }
 
+    /** Makes drains wait for the reports of new chunk partitions too. */
+    public void onGrowth(int chunkPartitionCount) {
+        drains.grow(chunkPartitionCount);
+    }
+
     public ClusterMap map() {
         return map;
     }

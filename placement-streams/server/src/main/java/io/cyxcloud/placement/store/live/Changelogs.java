@@ -29,6 +29,9 @@ public interface Changelogs extends AutoCloseable {
      */
     boolean isEmpty(TopicPartition changelog, long from, long to) throws IOException;
 
+    /** Throws while a store must not open, because other partitions are to be folded first. */
+    default void requireTurn(TopicPartition changelog) throws IOException {}
+
     /** Returns a view with new clients, which look up the leaders again. The caller closes it. */
     Changelogs connectAgain();
 

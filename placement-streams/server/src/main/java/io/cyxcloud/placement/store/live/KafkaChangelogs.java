@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -35,6 +37,10 @@ public final class KafkaChangelogs implements Changelogs {
     private final BurstClient<Admin> admin;
     private final ReentrantLock cursorLock = new ReentrantLock();
     private final BurstClient<RecordCursor> cursor; // used under cursorLock
+    private final Map<TopicPartition, Turn> turns = new ConcurrentHashMap<>();
+
+    /** The exclusive offsets that a group must commit before a store opens. */
+    public record Turn(String group, Map<TopicPartition, Long> ends) {}
 
     public KafkaChangelogs(KafkaAccess kafka) {
         this(kafka, () -> kafka);
@@ -73,6 +79,35 @@ public final class KafkaChangelogs implements Changelogs {
                     "the brokers have another log than at this instance's start. Stop all roles, and restore a lost log with 'cyxcloud recover' and the disks' directories");
         }
         return Objects.requireNonNull(topics.get(changelog.topic())).topicId().toString();
+    }
+
+    /** Replaces the turns, by changelog partition. Call it while no store is being opened. */
+    public void setTurns(Map<TopicPartition, Turn> next) {
+        turns.clear();
+        turns.putAll(next);
+    }
+
+    @Override
+    public void requireTurn(TopicPartition changelog) throws IOException {
+        Turn turn = turns.get(changelog);
+        if (turn == null) {
+            return;
+        }
+        Map<TopicPartition, OffsetAndMetadata> committed =
+                admin.use(client ->
+                        await(
+                                client.listConsumerGroupOffsets(turn.group())
+                                        .partitionsToOffsetAndMetadata()));
+        for (Map.Entry<TopicPartition, Long> end : turn.ends().entrySet()) {
+            OffsetAndMetadata at = committed.get(end.getKey());
+            long remaining = end.getValue() - (at == null ? 0 : at.offset());
+            if (remaining > 0) {
+                throw new IOException(
+                        "%,d records of %s must be folded first"
+                                .formatted(remaining, end.getKey()));
+            }
+        }
+        turns.remove(changelog, turn);
     }
 
     /** Throws if the whole log has been replaced, or if that is unknown. */

@@ -50,6 +50,7 @@ record StorePreparation(
      * @throws IOException if the brokers or a required checkpoint are unavailable
      */
     Start run() throws IOException, InterruptedException {
+        context.changelogs().requireTurn(changelog());
         directory.deleteLeftovers(false);
         String topicId = context.changelogs().topicId(changelog());
         Extent extent = context.changelogs().extent(changelog());
