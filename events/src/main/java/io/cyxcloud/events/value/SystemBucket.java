@@ -4,8 +4,8 @@ import java.util.UUID;
 
 /**
  * The hidden bucket that holds the log's checkpoints, steps and archive. It has no row in the
- * bucket table, so no S3 request can name it. Its id and its stream ids are UUIDs of version 8, and
- * therefore never equal to the random ones (version 4) of other buckets and streams.
+ * bucket table, so no S3 request can name it. Its id is a UUID of version 8, unlike those of other
+ * buckets. Its stream ids have a prefix that {@link StreamId#pinned} avoids.
  */
 public final class SystemBucket {
     public static final BucketId ID =

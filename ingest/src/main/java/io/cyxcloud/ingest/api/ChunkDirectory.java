@@ -56,6 +56,11 @@ public interface ChunkDirectory {
         return System.currentTimeMillis();
     }
 
+    /** Returns the id of a new stream, which names its chunk partition. */
+    default StreamId newStreamId() {
+        return StreamId.pinned(UUID.randomUUID(), 1);
+    }
+
     /** Returns the disk's entry in the current cluster map. */
     Optional<DiskInfo> disk(DiskId id);
 

@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +70,7 @@ public final class PackStore {
      */
     public List<ObjectBody.Packed> write(StorageClass storageClass, List<PackEntry> entries)
             throws InterruptedIOException {
-        StreamId pack = new StreamId(UUID.randomUUID());
+        StreamId pack = writer.newStreamId();
         List<PackLabel> labels = new ArrayList<>(entries.size());
         CRC32C crc = new CRC32C();
         int entriesBytes = 0;

@@ -83,7 +83,7 @@ public final class CiphertextCopier implements StreamCopier {
         try {
             for (StreamManifest from : body.streams()) {
                 boolean isFirst = from.contentOffsetBytes() == 0;
-                StreamId id = isFirst ? new StreamId(UUID.randomUUID()) : copies.getLast().stream();
+                StreamId id = isFirst ? writer.newStreamId() : copies.getLast().stream();
                 StreamManifest to = from.withStream(id).withLease(leaseEndMs);
                 copies.add(to);
                 if (isFirst) {

@@ -1,6 +1,7 @@
 package io.cyxcloud.ingest.shards;
 
 import io.cyxcloud.events.chunk.PlacementEvent;
+import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.topic.RecordKeys;
@@ -36,6 +37,11 @@ public interface DataPathLog {
         return new DataPathLog() {
             @Override
             public CompletableFuture<?> append(PlacementEvent event) {
+                // Every write passes here. A growth would lose a stream that is routed by hash.
+                if (event instanceof ChunkPlaced && event.chunk().stream().pinnedPartition() < 0) {
+                    return CompletableFuture.failedFuture(
+                            new IllegalArgumentException(event.chunk() + " names no partition"));
+                }
                 byte[] key = RecordKeys.ofStream(event.chunk().stream());
                 return log.append(Topics.PLACEMENTS, key, event);
             }

@@ -3,6 +3,7 @@ package io.cyxcloud.ingest.write;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.api.ChunkTarget;
 import io.cyxcloud.ingest.api.IngestConfig;
@@ -57,6 +58,11 @@ public final class ChunkWriter {
                         workspace,
                         new Semaphore(1),
                         new ConcurrentHashMap<>()));
+    }
+
+    /** See {@link ChunkDirectory#newStreamId}. */
+    public StreamId newStreamId() {
+        return parts.directory().newStreamId();
     }
 
     /**

@@ -185,7 +185,7 @@ final class CopyByReferenceIT {
     void aCopyThatATrimFencesGetsANewLease() {
         put("source");
         Set<StreamId> stream = streams("source");
-        HistoryTrim.append(gateway.placement(), Duration.ZERO, "test");
+        HistoryTrim.append(gateway.placement().metadata(), Duration.ZERO, "test");
 
         long trimmedMs = System.currentTimeMillis();
         Awaitility.await().until(() -> System.currentTimeMillis() > trimmedMs);

@@ -108,7 +108,7 @@ public final class HistoryRoutes {
             AdminCluster cluster, Caller caller, HistoryApi.Trim request)
             throws IOException, InterruptedException {
         Duration keep = request.duration();
-        HistoryTrim.append(cluster.context().commandLog(), keep, caller.requester(request.by()));
+        HistoryTrim.append(cluster.metadata(), keep, caller.requester(request.by()));
         return window(cluster);
     }
 

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 /**
  * Finds everything in a running cluster that some key versions wrap. It scans all object rows and
  * identity events. Blocking; throws {@link io.cyxcloud.placement.api.MetadataUnavailableException}
- * rather than return a partial result.
+ * rather than return a partial result. A row that a growth moves during the scan may count twice.
  */
 public final class KeyInventory {
 
@@ -53,8 +53,7 @@ public final class KeyInventory {
     }
 
     private void scan(Consumer<List<KeyUse>> sink) {
-        int partitionCount = metadata.objectPartitions();
-        for (int partition = 0; partition < partitionCount; partition++) {
+        for (int partition = 0; metadata.hasObjectPartition(partition); partition++) {
             Bytes cursor = Bytes.EMPTY;
             do {
                 KeyUsesResponse page = metadata.keyUses(partition, kekIds, cursor);

@@ -113,7 +113,7 @@ public final class KeyRewrap implements JobWork {
     @Override
     public Optional<Duration> step() throws IOException, InterruptedException {
         int partition = at.partition();
-        if (versions.isEmpty() || partition == metadata.objectPartitions()) {
+        if (versions.isEmpty() || !metadata.hasObjectPartition(partition)) {
             return Optional.empty();
         }
         String next = "";

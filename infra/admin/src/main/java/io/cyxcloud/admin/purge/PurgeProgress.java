@@ -53,7 +53,8 @@ final class PurgeProgress implements AutoCloseable {
 
     /** Returns up to {@code countMax} pending purges of each object partition. */
     List<PurgesResponse> pending(int countMax) {
-        return metadata.pending(log.partitionCount(Topics.OBJECT_COMMANDS), countMax, false);
+        return context.metadata(config)
+                .acrossPartitions(count -> metadata.pending(count, countMax, false));
     }
 
     PendingPurges summary(List<PurgesResponse> partitions, PurgeState state) {
@@ -68,7 +69,7 @@ final class PurgeProgress implements AutoCloseable {
     CopyReport copies(@Nullable ObjectName purged) {
         try {
             return CopyReport.of(
-                    SharedPurges.find(context.commandLog(), metadata, purged),
+                    SharedPurges.find(context.metadata(config), metadata, purged),
                     context.metadata(config));
         } catch (MetadataUnavailableException e) {
             throw new OperatorException(
@@ -99,11 +100,12 @@ final class PurgeProgress implements AutoCloseable {
                                 now.stream().map(PurgesResponse::lastOffset).toList(),
                                 state.requestOffset())
                         : given;
-        if (ticket.offsets().size() != now.size()) {
+        // A pending purge stays in its partition when the count grows.
+        if (ticket.offsets().size() > now.size()) {
             throw AdminException.invalid("offsets: use the ticket of an earlier response");
         }
         if (state.finishedOffset() >= ticket.purgeOffset()
-                && IntStream.range(0, now.size())
+                && IntStream.range(0, ticket.offsets().size())
                         .noneMatch(p -> now.get(p).hasPendingUpTo(ticket.offsets().get(p)))) {
             return new PurgeApi.Completion(ticket, true, "");
         }

@@ -2,7 +2,6 @@ package io.cyxcloud.cli.log;
 
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.events.log.EventLog;
-import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
@@ -10,9 +9,11 @@ import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.clock.core.PartitionClock;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
-import io.cyxcloud.runtime.log.BrokerLink;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.UUID;
@@ -44,30 +45,24 @@ public final class ClockCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("clock"));
-        try (EventLog log = new EventLog(kafka, "cyxcloud-clock", EventLog.Limits.LOW_LATENCY)) {
+        CyxConfig config = broker.awaitCluster("clock");
+        try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
+            EventLog log = context.foregroundLog();
             int partitions = log.partitionCount(Topics.OBJECT_COMMANDS);
             // Each partition's leader has its own clock. Check all before confirming any.
             for (int partition = 0; partition < partitions; partition++) {
                 requireAgreement(log, partition);
             }
             long nowMs = System.currentTimeMillis();
-            for (int partition = 0; partition < partitions; partition++) {
-                var _ =
-                        log.append(
-                                        Topics.OBJECT_COMMANDS,
-                                        partition,
-                                        KEY,
-                                        new ConfirmTime(newId(), nowMs))
-                                .get();
-            }
+            int confirmed =
+                    context.metadata(config).appendToAll(new ConfirmTime(newId(), nowMs)).size();
             PrintWriter out = spec.commandLine().getOut();
             out.printf(
                     "Confirmed %s as the time of %d object partitions.%n",
-                    Instant.ofEpochMilli(nowMs), partitions);
+                    Instant.ofEpochMilli(nowMs), confirmed);
             out.flush();
             return 0;
-        } catch (ExecutionException | LogUnavailableException e) {
+        } catch (ExecutionException | LogUnavailableException | MetadataUnavailableException e) {
             throw new OperatorException(
                     "Could not confirm the time; run the command again: " + e.getMessage(), e);
         }

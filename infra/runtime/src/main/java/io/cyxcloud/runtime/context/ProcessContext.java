@@ -2,6 +2,7 @@ package io.cyxcloud.runtime.context;
 
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.placement.api.CommandLog;
@@ -270,7 +271,9 @@ public final class ProcessContext implements AutoCloseable {
         Metadata client = metadata(config);
         var _ =
                 new StateCounts(route(config), timeout)
-                        .alerts(client.objectPartitions(), client.chunkPartitions());
+                        .alerts(
+                                commandLog().partitionCount(Topics.OBJECT_COMMANDS),
+                                client.chunkPartitions());
     }
 
     /** Returns the chunk counts of all partitions. Fails as a call of {@link Metadata} does. */

@@ -15,6 +15,7 @@ import io.cyxcloud.placement.selection.core.PlacementChoice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /**
@@ -109,6 +110,11 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
     @Override
     public ChunkDirectory staleOk() {
         return new PlacedChunkDirectory(cluster, metadata.staleOk(), admission, fitting);
+    }
+
+    @Override
+    public StreamId newStreamId() {
+        return metadata.newStreamId(UUID.randomUUID());
     }
 
     @Override

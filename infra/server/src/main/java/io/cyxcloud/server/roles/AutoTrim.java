@@ -3,7 +3,7 @@ package io.cyxcloud.server.roles;
 import io.cyxcloud.admin.status.DiskSpaceReader;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.thread.BackgroundThread;
-import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.client.HistoryTrim;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -20,14 +20,14 @@ final class AutoTrim implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final KafkaAccess kafka;
-    private final CommandLog log;
+    private final Metadata metadata;
     private final int percent;
     private final Duration keep;
     private final BackgroundThread thread = new BackgroundThread("auto-trim");
 
-    AutoTrim(KafkaAccess kafka, CommandLog log, int percent, Duration keep) {
+    AutoTrim(KafkaAccess kafka, Metadata metadata, int percent, Duration keep) {
         this.kafka = kafka;
-        this.log = log;
+        this.metadata = metadata;
         this.percent = percent;
         this.keep = keep;
         thread.start(this::run);
@@ -52,7 +52,7 @@ final class AutoTrim implements AutoCloseable {
                 LOG.warn("disks are {}% full: trimming history to {} s", percent, keep.toSeconds());
             }
             if (trimming) {
-                HistoryTrim.append(log, keep, "history.autoTrimPercent=" + percent);
+                HistoryTrim.append(metadata, keep, "history.autoTrimPercent=" + percent);
             }
         } while (thread.pause(PERIOD));
     }

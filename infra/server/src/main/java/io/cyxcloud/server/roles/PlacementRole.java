@@ -168,7 +168,7 @@ final class PlacementRole {
             parts.add(
                     new AutoTrim(
                             context.kafka(),
-                            context.commandLog(),
+                            context.metadata(config),
                             config.history().autoTrimPercent(),
                             config.history().autoTrimKeep()));
         }

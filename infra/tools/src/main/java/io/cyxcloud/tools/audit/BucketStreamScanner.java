@@ -54,7 +54,7 @@ final class BucketStreamScanner {
 
     void scan(BucketRow bucket, Visitor visitor) {
         BucketId id = bucket.bucket();
-        for (int partition = 0; partition < metadata.objectPartitions(); partition++) {
+        for (int partition = 0; metadata.hasObjectPartition(partition); partition++) {
             scanVersions(bucket, partition, visitor);
         }
         String uploadKey = "";

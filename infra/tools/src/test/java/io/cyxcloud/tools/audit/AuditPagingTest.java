@@ -105,7 +105,7 @@ class AuditPagingTest {
                         BUCKET_COUNT);
             }
             case "resolve" -> Optional.ofNullable(buckets.get((String) arguments[0]));
-            case "objectPartitions" -> 2;
+            case "hasObjectPartition" -> (int) arguments[0] < 2;
             case "storedVersions" -> {
                 VersionsQuery query = (VersionsQuery) arguments[1];
                 listed.add(query.bucket());

@@ -23,8 +23,8 @@ import java.util.UUID;
  *
  * <p>For {@code logs/LOG/steps/1.json}, the fields are the leading bits of the SHA-256 of {@code
  * logs/}, of {@code logs/LOG/} and of the whole name. Hashes only narrow a search: the stream's
- * label has the name. The random bits separate writes of one name and choose the partition. k and m
- * are the scheme of STANDARD; if k is 0, m is the position of another class in {@link #CLASSES}.
+ * label has the name. The random bits separate writes of one name. k and m are the scheme of
+ * STANDARD; if k is 0, m is the position of another class in {@link #CLASSES}.
  */
 final class FileStreamIds {
     /** The classes of system files, most durable first. A class's position is stored in ids. */

@@ -57,6 +57,8 @@ import io.cyxcloud.placement.api.row.SettingRow;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -327,8 +329,36 @@ public interface Metadata extends AutoCloseable {
     /** Returns a page of one partition's versions that await replication. */
     UnreplicatedResponse unreplicated(FindUnreplicated query);
 
-    /** Returns the number of object partitions. */
+    /**
+     * Returns a recent number of object partitions. It can lag behind a growth, so it suits only
+     * work that is repeated anyway.
+     */
     int objectPartitions();
+
+    /**
+     * Runs a pass with the number of object partitions, and repeats it if that has changed
+     * meanwhile. The pass whose result is returned had each key in exactly one partition.
+     */
+    <T> T acrossPartitions(IntFunction<T> underCount);
+
+    /**
+     * Returns whether an ascending scan must visit a partition. A growth moves keys only to higher
+     * partitions, so such a scan misses no key, but may see one twice.
+     */
+    default boolean hasObjectPartition(int partition) {
+        return partition < objectPartitions() || acrossPartitions(count -> partition < count);
+    }
+
+    /**
+     * Appends a repeatable command to every object partition while none is paused, and returns its
+     * offsets by partition. Later reads wait until it is applied.
+     */
+    List<Long> appendToAll(ObjectCommand command);
+
+    /** Returns the id of a new stream. The chunk partitions of an unfinished growth get none. */
+    default StreamId newStreamId(UUID random) {
+        return StreamId.pinned(random, Math.min(objectPartitions(), chunkPartitions()));
+    }
 
     /**
      * Returns the chunks of one chunk partition, counted by coding and health. After a change of

@@ -21,12 +21,13 @@ import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.api.row.DeletedBucket;
 import io.cyxcloud.placement.client.routing.CommandExecutor;
 import io.cyxcloud.placement.client.routing.Deadline;
+import io.cyxcloud.placement.client.routing.Partitions;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.Supplier;
+import java.util.function.IntPredicate;
 
 /**
  * Deletes a bucket by fencing it in every partition, provided that all of them are empty (DESIGN
@@ -37,8 +38,8 @@ import java.util.function.Supplier;
  * deletion can still finish. A fence is lifted only by a command for the same deletion. That
  * command is sent only after the deletion was cancelled in the bucket's log (here), or after a
  * writer saw the fence and then found that the deletion is no longer current ({@link
- * FenceAwareWrites}). In both cases the deletion can no longer finish. Each deletion fences a
- * partition once and lifts only fences known to be in the log. A late fence can therefore replace
+ * FenceAwareWrites}). In both cases the deletion can no longer finish. A deletion lifts its fence
+ * only where all its fence commands are known to be in the log. A late fence can therefore replace
  * another deletion's fence but never remove it.
  */
 final class BucketDeletion {
@@ -90,7 +91,8 @@ final class BucketDeletion {
             long historyFromMs,
             Deadline deadline) {
         List<FenceResult> fenceResults = fence(bucket, deletion, deadline);
-        boolean allResponded = fenceResults.stream().allMatch(FenceResult::responded);
+        boolean allResponded =
+                !fenceResults.isEmpty() && fenceResults.stream().allMatch(FenceResult::responded);
         boolean empty = fenceResults.stream().allMatch(FenceResult::empty);
         if (allResponded && empty) {
             return commands.execute(
@@ -105,17 +107,7 @@ final class BucketDeletion {
         if (cancelled instanceof BucketRejected superseded) {
             return superseded; // the other deletion now owns the fences
         }
-        List<Supplier<ObjectReply>> unfences = new ArrayList<>();
-        for (FenceResult partition : fenceResults) {
-            if (partition.responded()) {
-                unfences.add(() ->
-                        commands.execute(
-                                new UnfenceBucket(newId(), bucket, deletion),
-                                partition.number(),
-                                deadline));
-            }
-        }
-        client.inParallel(unfences, deadline);
+        unfence(new UnfenceBucket(newId(), bucket, deletion), fenceResults, deadline);
         if (!allResponded) {
             throw new MetadataUnavailableException(
                     "a partition did not report whether the bucket is empty");
@@ -123,13 +115,41 @@ final class BucketDeletion {
         return new BucketRejected(Rejection.BUCKET_NOT_EMPTY, name);
     }
 
+    /** Returns the results by partition; none if the partition count is unknown. */
     private List<FenceResult> fence(BucketId bucket, DeletionId deletion, Deadline deadline) {
-        List<Supplier<FenceResult>> fences = new ArrayList<>();
-        for (int i = 0; i < commands.objectPartitions(); i++) {
-            int number = i;
-            fences.add(() -> fence(bucket, deletion, number, deadline));
+        Partitions partitions = commands.partitions();
+        List<FenceResult> results = new ArrayList<>();
+        try {
+            return partitions.across(
+                    () -> deadline,
+                    count -> {
+                        // The reply to a second fence would hide that the first may still arrive.
+                        if (results.stream().allMatch(FenceResult::responded)) {
+                            results.clear();
+                            results.addAll(
+                                    partitions.inEach(
+                                            count,
+                                            deadline,
+                                            p -> fence(bucket, deletion, p, deadline)));
+                        }
+                        return results;
+                    });
+        } catch (MetadataUnavailableException e) {
+            return List.of();
         }
-        return client.inParallel(fences, deadline);
+    }
+
+    /** A partition that is newer than the fences has inherited its parent's. */
+    private void unfence(UnfenceBucket command, List<FenceResult> fences, Deadline deadline) {
+        IntPredicate isFenced = p -> !fences.isEmpty() && fences.get(p % fences.size()).responded();
+        var _ =
+                commands.partitions()
+                        .inAll(
+                                deadline,
+                                p ->
+                                        isFenced.test(p)
+                                                ? commands.execute(command, p, deadline)
+                                                : new ObjectAccepted());
     }
 
     private FenceResult fence(BucketId bucket, DeletionId deletion, int number, Deadline deadline) {

@@ -16,10 +16,7 @@ import io.cyxcloud.placement.client.routing.CommandExecutor;
 import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import java.time.Clock;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.UUID;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,26 +43,16 @@ final class BucketRulesBroadcast {
         }
         Bytes lifecycle = setting(row.name(), BucketSetting.LIFECYCLE, deadline);
         Bytes notifications = setting(row.name(), BucketSetting.NOTIFICATION, deadline);
-        List<Supplier<ObjectReply>> calls = new ArrayList<>();
-        for (int i = 0; i < commands.objectPartitions(); i++) {
-            int partition = i;
-            calls.add(() ->
-                    commands.execute(
-                            new ApplyBucketRules(
-                                    newId(),
-                                    row.bucket(),
-                                    row.rules(),
-                                    lifecycle == null
-                                            ? null
-                                            : LifecycleDocument.read(lifecycle)
-                                                    .withBucketName(row.name()),
-                                    notifications == null
-                                            ? null
-                                            : NotificationDocument.read(notifications)),
-                            partition,
-                            deadline));
-        }
-        for (ObjectReply reply : client.inParallel(calls, deadline)) {
+        var apply =
+                new ApplyBucketRules(
+                        newId(),
+                        row.bucket(),
+                        row.rules(),
+                        lifecycle == null
+                                ? null
+                                : LifecycleDocument.read(lifecycle).withBucketName(row.name()),
+                        notifications == null ? null : NotificationDocument.read(notifications));
+        for (ObjectReply reply : commands.executeInAll(apply, deadline)) {
             if (reply instanceof ObjectRejected rejected) {
                 throw new MetadataUnavailableException(
                         "a partition rejected the bucket's rules: " + rejected.detail());

@@ -15,11 +15,13 @@ import io.cyxcloud.placement.api.row.BucketState.BucketActive;
 import io.cyxcloud.placement.api.row.BucketState.BucketDeleting;
 import io.cyxcloud.placement.client.routing.CommandExecutor;
 import io.cyxcloud.placement.client.routing.Deadline;
+import io.cyxcloud.placement.client.routing.Partitions;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.IntFunction;
 
 /**
  * Executes object commands and handles fenced buckets. A fenced bucket may be deleted, about to be
@@ -54,19 +56,13 @@ final class FenceAwareWrites {
         ForKey command = first;
         while (true) {
             ObjectReply reply = commands.execute(command, deadline);
-            if (reply instanceof ObjectRejected paused
-                    && paused.reason() == Rejection.WRITES_PAUSED) {
-                deadline.sleep(RETRY_BACKOFF);
-                continue;
-            }
             if (!(reply instanceof ObjectRejected rejected)
                     || rejected.reason() != Rejection.BUCKET_FENCED) {
                 return reply;
             }
-            int partition = commands.partitionOf(command.bucket(), command.key());
             // Read the fence before the bucket. A deletion that is not current after its fence was
             // seen can never become current, so its fence may be lifted.
-            DeletionId fence = fencedBy(partition, command, deadline).orElse(null);
+            DeletionId fence = fencedBy(command, deadline).orElse(null);
             Optional<BucketRow> current = buckets.successor(command.bucket(), deadline);
             if (current.isEmpty()) {
                 return new ObjectRejected(Rejection.NO_SUCH_BUCKET, "the bucket was deleted");
@@ -74,14 +70,25 @@ final class FenceAwareWrites {
             if (!current.get().bucket().equals(command.bucket())) {
                 command = command.withBucket(current.get().bucket());
             } else if (fence != null) {
+                int partition =
+                        Partitions.of(
+                                command.bucket(),
+                                command.key(),
+                                commands.partitions().objectCount());
                 resolveFence(current.get(), fence, partition, deadline);
             }
         }
     }
 
-    private Optional<DeletionId> fencedBy(int partition, ForKey command, Deadline deadline) {
-        FindObject query = new FindObject(partition, command.bucket(), command.key());
-        return Optional.ofNullable(client.query(query, ObjectResponse.class, deadline).fencedBy());
+    private Optional<DeletionId> fencedBy(ForKey command, Deadline deadline) {
+        IntFunction<ObjectResponse> find =
+                partition ->
+                        client.query(
+                                new FindObject(partition, command.bucket(), command.key()),
+                                ObjectResponse.class,
+                                deadline);
+        return Optional.ofNullable(
+                commands.partitions().inOwner(command.bucket(), command.key(), find).fencedBy());
     }
 
     private void resolveFence(BucketRow row, DeletionId fence, int partition, Deadline deadline) {

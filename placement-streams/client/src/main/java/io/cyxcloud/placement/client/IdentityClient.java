@@ -18,6 +18,7 @@ import io.cyxcloud.placement.api.query.MetadataResponse.UsersResponse;
 import io.cyxcloud.placement.client.routing.CommandExecutor;
 import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.HttpRoute;
+import io.cyxcloud.placement.client.routing.Partitions;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ public final class IdentityClient implements AutoCloseable {
      */
     public IdentityClient(MetadataRoute route, CommandLog log, Duration deadline) {
         this.client = new RetryingQueryClient(route);
-        this.commands = new CommandExecutor(log, client);
+        this.commands = new CommandExecutor(log, client, new Partitions(log, client, null));
         this.deadline = deadline;
     }
 

@@ -15,8 +15,8 @@ import io.cyxcloud.placement.api.query.UploadPage;
 import io.cyxcloud.placement.api.query.UploadsQuery;
 import io.cyxcloud.placement.api.query.VersionPage;
 import io.cyxcloud.placement.api.query.VersionsQuery;
-import io.cyxcloud.placement.client.routing.CommandExecutor;
 import io.cyxcloud.placement.client.routing.Deadline;
+import io.cyxcloud.placement.client.routing.Partitions;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.listing.core.ListingPages;
@@ -32,26 +32,37 @@ import org.jspecify.annotations.Nullable;
 /** Queries every object partition, and merges their pages into one. Thread-safe. */
 final class MergedReads {
     private final RetryingQueryClient client;
-    private final CommandExecutor commands;
+    private final Partitions partitions;
 
-    MergedReads(RetryingQueryClient client, CommandExecutor commands) {
+    MergedReads(RetryingQueryClient client, Partitions partitions) {
         this.client = client;
-        this.commands = commands;
+        this.partitions = partitions;
     }
 
     FencedRead<ObjectPage> listOnce(
             BiFunction<Integer, ListQuery, MetadataQuery> queryFactory,
             ListQuery query,
             Deadline until) {
-        int keysPerPartition =
-                PageMerger.initialFetchSize(query.keysMax(), commands.objectPartitions());
+        return partitions.across(() -> until, count -> list(count, queryFactory, query, until));
+    }
+
+    private FencedRead<ObjectPage> list(
+            int partitionCount,
+            BiFunction<Integer, ListQuery, MetadataQuery> queryFactory,
+            ListQuery query,
+            Deadline until) {
+        int keysPerPartition = PageMerger.initialFetchSize(query.keysMax(), partitionCount);
         ListQuery first = query.page(query.startAfter(), keysPerPartition);
         List<ObjectPageResponse> responses =
                 new ArrayList<>(
-                        queryAllPartitions(
-                                p -> queryFactory.apply(p, first),
-                                ObjectPageResponse.class,
-                                until));
+                        partitions.inEach(
+                                partitionCount,
+                                until,
+                                p ->
+                                        client.query(
+                                                queryFactory.apply(p, first),
+                                                ObjectPageResponse.class,
+                                                until)));
         PageMerger<ListedObject> merge =
                 new PageMerger<>(
                         responses.stream().map(a -> ListingPages.listing(a.page())).toList(),
@@ -131,12 +142,7 @@ final class MergedReads {
 
     <A extends MetadataResponse> List<A> queryAllPartitions(
             IntFunction<MetadataQuery> query, Class<A> responseType, Deadline until) {
-        List<Supplier<A>> calls = new ArrayList<>();
-        for (int i = 0; i < commands.objectPartitions(); i++) {
-            MetadataQuery one = query.apply(i);
-            calls.add(() -> client.query(one, responseType, until));
-        }
-        return client.inParallel(calls, until);
+        return partitions.inAll(until, p -> client.query(query.apply(p), responseType, until));
     }
 
     private static <A> @Nullable DeletionId anyFence(

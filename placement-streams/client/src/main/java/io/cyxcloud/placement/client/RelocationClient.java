@@ -14,6 +14,7 @@ import io.cyxcloud.placement.api.query.PackMember;
 import io.cyxcloud.placement.api.query.StoredVersion;
 import io.cyxcloud.placement.client.routing.CommandExecutor;
 import io.cyxcloud.placement.client.routing.Deadline;
+import io.cyxcloud.placement.client.routing.Partitions;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import io.cyxcloud.placement.protocol.QueryProtocol;
 import java.time.Duration;
@@ -58,7 +59,7 @@ final class RelocationClient {
     /** The chunk partitions name the members, and the object partitions confirm them. */
     List<StoredVersion> members(List<StreamId> packs) {
         List<PackMember> members = new ArrayList<>();
-        byPartition(packs, commands::partitionOf)
+        byPartition(packs, commands.partitions()::of)
                 .forEach((partition, ofPartition) -> {
                     for (List<StreamId> batch :
                             batches(ofPartition, RelocationQuery.COUNT_MAX, _ -> 1)) {
@@ -73,8 +74,12 @@ final class RelocationClient {
                         } while (cursor.size() > 0);
                     }
                 });
+        return commands.partitions().routed(count -> versions(members, count));
+    }
+
+    private List<StoredVersion> versions(List<PackMember> members, int partitionCount) {
         List<StoredVersion> versions = new ArrayList<>();
-        byPartition(members, member -> commands.partitionOf(member.bucket(), member.key()))
+        byPartition(members, member -> Partitions.of(member.bucket(), member.key(), partitionCount))
                 .forEach((partition, ofPartition) -> {
                     for (List<PackMember> batch :
                             batches(

@@ -67,6 +67,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListPurges;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListStoredVersions;
+import io.cyxcloud.placement.api.query.MetadataResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.AnnotationsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
@@ -112,6 +113,7 @@ import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.SettingRow;
 import io.cyxcloud.placement.client.routing.CommandExecutor;
 import io.cyxcloud.placement.client.routing.Deadline;
+import io.cyxcloud.placement.client.routing.Partitions;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import io.cyxcloud.placement.client.routing.StaleReads;
 import java.time.Clock;
@@ -122,8 +124,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -133,6 +135,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RoutedMetadata implements Metadata {
     private final RetryingQueryClient client;
+    private final Partitions partitions;
     private final CommandExecutor commands;
     private final BucketDirectory buckets;
     private final BucketNames names =
@@ -156,13 +159,19 @@ public final class RoutedMetadata implements Metadata {
      * @param deadline the timeout of each call
      */
     public RoutedMetadata(MetadataRoute route, CommandLog log, Duration deadline) {
+        this(route, log, deadline, null);
+    }
+
+    private RoutedMetadata(
+            MetadataRoute route, CommandLog log, Duration deadline, @Nullable Partitions current) {
         this.route = route;
         this.log = log;
         this.clock = new LogClock(System::currentTimeMillis);
         this.client = new RetryingQueryClient(route);
-        this.commands = new CommandExecutor(log, client);
+        this.partitions = new Partitions(log, client, current);
+        this.commands = new CommandExecutor(log, client, partitions);
         this.buckets = new BucketDirectory(client);
-        this.merged = new MergedReads(client, commands);
+        this.merged = new MergedReads(client, partitions);
         this.writes = new FenceAwareWrites(client, commands, buckets, Clock.systemUTC());
         this.deletion = new BucketDeletion(client, commands, Clock.systemUTC());
         this.rulesBroadcast = new BucketRulesBroadcast(client, commands, Clock.systemUTC());
@@ -189,9 +198,10 @@ public final class RoutedMetadata implements Metadata {
         this.log = source.log;
         this.clock = source.clock;
         this.client = source.client;
+        this.partitions = source.partitions;
         this.commands = commands;
         this.buckets = buckets;
-        this.merged = new MergedReads(client, commands);
+        this.merged = new MergedReads(client, partitions);
         this.writes = new FenceAwareWrites(client, commands, buckets, Clock.systemUTC());
         this.deletion = source.deletion;
         this.rulesBroadcast = source.rulesBroadcast;
@@ -223,10 +233,10 @@ public final class RoutedMetadata implements Metadata {
         if (command instanceof UndeleteBucket undo && reply instanceof BucketDone) {
             // A writer lifts a fence that this misses.
             var _ =
-                    broadcast(
-                            IntStream.range(0, objectPartitions()).boxed().toList(),
+                    commands.executeInAll(
                             new ObjectCommand.UnfenceBucket(
-                                    undo.commandId(), undo.bucket(), undo.deletion()));
+                                    undo.commandId(), undo.bucket(), undo.deletion()),
+                            Deadline.in(deadline));
         }
         if (command instanceof CreateBucket && reply instanceof BucketDone(BucketRow row)) {
             buckets.cache(row);
@@ -326,7 +336,7 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public void advanceLogTime(BucketId bucket, String key) {
-        commands.tick(commands.partitionOf(bucket, key), Deadline.in(deadline));
+        commands.tick(Partitions.of(bucket, key, objectPartitions()), Deadline.in(deadline));
     }
 
     @Override
@@ -349,8 +359,10 @@ public final class RoutedMetadata implements Metadata {
                 until,
                 id -> {
                     ObjectResponse response =
-                            client.query(
-                                    queryFactory.apply(id, commands.partitionOf(id, key)),
+                            queryOwner(
+                                    id,
+                                    key,
+                                    p -> queryFactory.apply(id, p),
                                     ObjectResponse.class,
                                     until);
                     return new FencedRead<>(
@@ -386,10 +398,13 @@ public final class RoutedMetadata implements Metadata {
                 bucket,
                 until,
                 id -> {
-                    var query =
-                            new FindAnnotations(
-                                    commands.partitionOf(id, key), id, key, exact, name, asOfMs);
-                    var response = client.query(query, AnnotationsResponse.class, until);
+                    var response =
+                            queryOwner(
+                                    id,
+                                    key,
+                                    p -> new FindAnnotations(p, id, key, exact, name, asOfMs),
+                                    AnnotationsResponse.class,
+                                    until);
                     return new FencedRead<>(
                             response.exists() ? Optional.of(response.rows()) : Optional.empty(),
                             response.fencedBy());
@@ -429,15 +444,25 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public long purgedMs(BucketId bucket, String key) {
-        var query = new FindLastPurge(commands.partitionOf(bucket, key), bucket, key);
-        return client.query(query, LastPurgeResponse.class, Deadline.in(deadline)).logMs();
+        return queryOwner(
+                        bucket,
+                        key,
+                        p -> new FindLastPurge(p, bucket, key),
+                        LastPurgeResponse.class,
+                        Deadline.in(deadline))
+                .logMs();
     }
 
     @Override
     public boolean hasChangedSince(BucketId bucket, String key, List<Long> endsMs) {
-        var query = new FindLastChange(commands.partitionOf(bucket, key), bucket, key);
-        return client.query(query, LastChangeResponse.class, Deadline.in(deadline)).historyMs()
-                > endsMs.get(query.partition());
+        return queryOwner(
+                                bucket,
+                                key,
+                                p -> new FindLastChange(p, bucket, key),
+                                LastChangeResponse.class,
+                                Deadline.in(deadline))
+                        .historyMs()
+                > endsMs.get(Partitions.of(bucket, key, endsMs.size()));
     }
 
     @Override
@@ -448,10 +473,11 @@ public final class RoutedMetadata implements Metadata {
                 bucket,
                 until,
                 id -> {
-                    int partition = commands.partitionOf(id, key);
                     PartsResponse response =
-                            client.query(
-                                    new FindParts(partition, id, key, upload, afterPart, partsMax),
+                            queryOwner(
+                                    id,
+                                    key,
+                                    p -> new FindParts(p, id, key, upload, afterPart, partsMax),
                                     PartsResponse.class,
                                     until);
                     return new FencedRead<>(
@@ -493,11 +519,14 @@ public final class RoutedMetadata implements Metadata {
     @Override
     public Optional<DeletedVersion> deletedVersion(
             BucketId bucket, String key, long fromMs, long belowSequence) {
-        var query =
-                new FindDeletedVersion(
-                        commands.partitionOf(bucket, key), bucket, key, fromMs, belowSequence);
         return Optional.ofNullable(
-                client.query(query, DeletedVersionResponse.class, Deadline.in(deadline)).version());
+                queryOwner(
+                                bucket,
+                                key,
+                                p -> new FindDeletedVersion(p, bucket, key, fromMs, belowSequence),
+                                DeletedVersionResponse.class,
+                                Deadline.in(deadline))
+                        .version());
     }
 
     @Override
@@ -526,8 +555,7 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public List<ChunkLocation> chunks(StreamId stream, int firstChunk, int chunkCount) {
-        FindChunks query =
-                new FindChunks(commands.partitionOf(stream), stream, firstChunk, chunkCount);
+        FindChunks query = new FindChunks(partitions.of(stream), stream, firstChunk, chunkCount);
         return client.query(query, ChunksResponse.class, Deadline.in(deadline)).chunks();
     }
 
@@ -543,12 +571,13 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public Metadata fencedBy(Runnable check) {
-        return new RoutedMetadata(this, buckets, new CommandExecutor(log.fencedBy(check), client));
+        return new RoutedMetadata(
+                this, buckets, new CommandExecutor(log.fencedBy(check), client, partitions));
     }
 
     @Override
     public int chunkPartitions() {
-        return commands.chunkPartitions();
+        return partitions.chunkCount();
     }
 
     @Override
@@ -572,21 +601,22 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public GenerationsResponse generations(StreamId stream) {
-        var query = new FindGenerations(commands.partitionOf(stream), stream);
+        var query = new FindGenerations(partitions.of(stream), stream);
         return client.query(query, GenerationsResponse.class, Deadline.in(deadline));
     }
 
     @Override
-    public List<ObjectReply> executeIn(List<Integer> partitions, ForClone command) {
-        return broadcast(partitions, command);
+    public void releaseClaims(ObjectCommand.ReleaseClaims command) {
+        var _ = commands.executeInAll(command, Deadline.in(deadline));
     }
 
     @Override
-    public void releaseClaims(ObjectCommand.ReleaseClaims command) {
-        var _ = broadcast(IntStream.range(0, objectPartitions()).boxed().toList(), command);
+    public List<Long> appendToAll(ObjectCommand command) {
+        return commands.appendToAll(command, Deadline.in(deadline));
     }
 
-    private List<ObjectReply> broadcast(List<Integer> partitions, ObjectCommand.ForBucket command) {
+    @Override
+    public List<ObjectReply> executeIn(List<Integer> partitions, ForClone command) {
         Deadline until = Deadline.in(deadline);
         return client.inParallel(
                 partitions.stream()
@@ -618,15 +648,16 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public boolean isClaimed(BucketId bucket, String key) {
-        var query =
-                new ListClaims(
-                        commands.partitionOf(bucket, key), new ListQuery(bucket, key, "", "", 1));
-        return client
-                .query(query, ObjectPageResponse.class, Deadline.in(deadline))
-                .page()
-                .entries()
-                .stream()
-                .anyMatch(first -> first.key().equals(key));
+        Deadline until = Deadline.in(deadline);
+        return partitions.inOwner(
+                bucket,
+                key,
+                partition -> {
+                    var query = new ListClaims(partition, new ListQuery(bucket, key, "", "", 1));
+                    ObjectPage page = client.query(query, ObjectPageResponse.class, until).page();
+                    partitions.requireOwner(partition, bucket, key, until);
+                    return page.entries().stream().anyMatch(first -> first.key().equals(key));
+                });
     }
 
     @Override
@@ -636,7 +667,12 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public int objectPartitions() {
-        return commands.objectPartitions();
+        return partitions.objectCount();
+    }
+
+    @Override
+    public <T> T acrossPartitions(IntFunction<T> underCount) {
+        return partitions.across(() -> Deadline.in(deadline), underCount);
     }
 
     @Override
@@ -711,7 +747,7 @@ public final class RoutedMetadata implements Metadata {
     public synchronized Metadata staleOk() {
         if (staleOk == null) {
             StaleReads stale = new StaleReads(route, log);
-            staleOk = new RoutedMetadata(stale, stale, deadline);
+            staleOk = new RoutedMetadata(stale, stale, deadline, partitions);
         }
         return staleOk;
     }
@@ -724,6 +760,15 @@ public final class RoutedMetadata implements Metadata {
                 staleOk.close();
             }
         }
+    }
+
+    private <A extends MetadataResponse> A queryOwner(
+            BucketId bucket,
+            String key,
+            IntFunction<MetadataQuery> query,
+            Class<A> type,
+            Deadline until) {
+        return partitions.inOwner(bucket, key, p -> client.query(query.apply(p), type, until));
     }
 
     private boolean hasVersions(BucketId bucket, Deadline until) {

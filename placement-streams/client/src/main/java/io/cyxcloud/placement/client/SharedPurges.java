@@ -1,24 +1,19 @@
 package io.cyxcloud.placement.client;
 
-import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
-import io.cyxcloud.events.topic.RecordKeys;
-import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.ObjectName;
-import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindSharedPurges;
 import io.cyxcloud.placement.api.query.MetadataResponse.SharedPurgesResponse;
 import io.cyxcloud.placement.api.query.SharedPurge;
 import io.cyxcloud.placement.client.routing.Deadline;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,13 +34,16 @@ public final class SharedPurges {
      *
      * @param purged the purged key; null for all keys
      * @throws io.cyxcloud.placement.api.MetadataUnavailableException if a partition does not
-     *     respond within a minute; repeating is safe
+     *     respond in time; repeating is safe
      */
     public static List<SharedPurge> find(
-            CommandLog log, PurgeClient client, @Nullable ObjectName purged) {
-        List<Long> fence = fence(log);
+            Metadata metadata, PurgeClient client, @Nullable ObjectName purged) {
+        List<Long> fence =
+                metadata.appendToAll(new AdvancePurge(new CommandId(UUID.randomUUID()), 0, -1));
+        // The partitions of an unfinished growth have no streams, and receive no fence.
+        int partitionCount = Math.min(fence.size(), metadata.chunkPartitions());
         Map<List<ObjectName>, SharedPurge> found = new LinkedHashMap<>();
-        for (int partition = 0; partition < log.partitionCount(Topics.PLACEMENTS); partition++) {
+        for (int partition = 0; partition < partitionCount; partition++) {
             Bytes cursor = Bytes.EMPTY;
             do {
                 SharedPurgesResponse page =
@@ -61,24 +59,6 @@ public final class SharedPurges {
             } while (cursor.size() > 0);
         }
         return List.copyOf(found.values());
-    }
-
-    /** Returns the offset of the fence in each object partition. */
-    private static List<Long> fence(CommandLog log) {
-        var command = new AdvancePurge(new CommandId(UUID.randomUUID()), 0, -1);
-        List<CompletableFuture<LogPosition>> appends = new ArrayList<>();
-        for (int partition = 0;
-                partition < log.partitionCount(Topics.OBJECT_COMMANDS);
-                partition++) {
-            appends.add(
-                    log.append(
-                            Topics.OBJECT_COMMANDS,
-                            partition,
-                            RecordKeys.ofText("purge"),
-                            command));
-        }
-        Deadline deadline = Deadline.in(WAIT_MAX);
-        return appends.stream().map(append -> deadline.await(append).offset()).toList();
     }
 
     /** Repeats the query until the chunk partition has folded the fence. */

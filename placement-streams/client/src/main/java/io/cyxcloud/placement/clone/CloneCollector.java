@@ -31,11 +31,15 @@ public record CloneCollector(Clones clones, Predicate<Clone> hasBucket) {
 
     /** Runs one pass at a time in Unix ms. */
     public Pass run(long nowMs) {
+        return clones.metadata().acrossPartitions(count -> run(nowMs, count));
+    }
+
+    private Pass run(long nowMs, int partitionCount) {
         long snapshotCount = 0;
         long forkCount = 0;
         boolean hasMore = false;
         // The first partition is last, because it forgets a dropped clone when it has swept it.
-        for (int partition : clones.partitions().reversed()) {
+        for (int partition = partitionCount - 1; partition >= 0; partition--) {
             Bytes cursor = Bytes.EMPTY;
             do {
                 ClonesResponse page =
@@ -68,7 +72,9 @@ public record CloneCollector(Clones clones, Predicate<Clone> hasBucket) {
      * wait for the next pass.
      */
     public void release(Clone dropped) {
-        for (int partition : clones.partitions().reversed()) {
+        for (int partition = clones.metadata().objectPartitions() - 1;
+                partition >= 0;
+                partition--) {
             if (sweep(partition, dropped)) {
                 return;
             }

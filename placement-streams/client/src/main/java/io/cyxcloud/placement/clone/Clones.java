@@ -64,15 +64,14 @@ public record Clones(Metadata metadata) {
         for (int attempt = 1; ; attempt++) {
             BucketId id = ids.apply(UUID.randomUUID());
             try {
-                execute(
-                        partitions(),
+                executeFrom(
+                        0,
                         new CreateClone(
                                 new CommandId(UUID.randomUUID()), source, id, name, snapshot));
-                step(partitions(), source, id, CloneStep.RESUME, 0);
+                stepFrom(0, source, id, CloneStep.RESUME, 0);
                 if (lockedUntilMs != 0) {
                     // The collector aborts an abandoned attempt only if a partition has no lock.
-                    List<Integer> others = partitions().stream().skip(1).toList();
-                    step(others, source, id, CloneStep.LOCK, lockedUntilMs);
+                    stepFrom(1, source, id, CloneStep.LOCK, lockedUntilMs);
                 }
                 step(FIRST, source, id, CloneStep.CONFIRM, lockedUntilMs);
                 return id;
@@ -88,7 +87,7 @@ public record Clones(Metadata metadata) {
     /** Extends a snapshot's lock to a time in Unix ms. */
     public void lock(BucketId source, BucketId id, long untilMs) {
         step(FIRST, source, id, CloneStep.LOCK, untilMs);
-        step(partitions(), source, id, CloneStep.LOCK, untilMs);
+        stepFrom(0, source, id, CloneStep.LOCK, untilMs);
     }
 
     /** Deletes a snapshot, or a fork that has no bucket. The collector releases its data. */
@@ -98,7 +97,7 @@ public record Clones(Metadata metadata) {
 
     void drop(BucketId source, BucketId id, CloneStep first) {
         step(FIRST, source, id, first, 0);
-        step(partitions(), source, id, CloneStep.ABORT, 0);
+        stepFrom(0, source, id, CloneStep.ABORT, 0);
     }
 
     /** Returns whether the bucket of a fork exists. */
@@ -137,19 +136,27 @@ public record Clones(Metadata metadata) {
 
     /** Returns the size of the current objects of each clone of a bucket. */
     public Map<BucketId, StoredSize> sizes(BucketId source) {
-        return partitions().stream()
-                .flatMap(partition -> in(partition, source, null).stream())
-                .collect(
-                        Collectors.toMap(
-                                one -> one.of().id(), CloneStatus::size, StoredSize::plus));
+        return metadata.acrossPartitions(count ->
+                IntStream.range(0, count)
+                        .boxed()
+                        .flatMap(partition -> in(partition, source, null).stream())
+                        .collect(
+                                Collectors.toMap(
+                                        one -> one.of().id(),
+                                        CloneStatus::size,
+                                        StoredSize::plus)));
     }
 
     /**
      * Returns the bytes that only one clone has. It scans the keys that changed since the oldest.
      */
     public Map<BucketId, Long> exclusiveBytes(BucketId source) {
+        return metadata.acrossPartitions(count -> exclusiveBytes(source, count));
+    }
+
+    private Map<BucketId, Long> exclusiveBytes(BucketId source, int partitionCount) {
         Map<BucketId, Long> sums = new HashMap<>();
-        for (int partition : partitions()) {
+        for (int partition = 0; partition < partitionCount; partition++) {
             Bytes cursor = Bytes.EMPTY;
             do {
                 CloneSpaceResponse page =
@@ -165,19 +172,28 @@ public record Clones(Metadata metadata) {
         return metadata.clones(new FindClones(partition, source, name, Bytes.EMPTY)).clones();
     }
 
-    List<Integer> partitions() {
-        return IntStream.range(0, metadata.objectPartitions()).boxed().toList();
-    }
-
     void step(
             List<Integer> partitions, BucketId source, BucketId id, CloneStep step, long untilMs) {
-        execute(
-                partitions,
+        var command = new ChangeClone(new CommandId(UUID.randomUUID()), source, id, step, untilMs);
+        requireAccepted(metadata.executeIn(partitions, command));
+    }
+
+    private void stepFrom(int first, BucketId source, BucketId id, CloneStep step, long untilMs) {
+        executeFrom(
+                first,
                 new ChangeClone(new CommandId(UUID.randomUUID()), source, id, step, untilMs));
     }
 
-    private void execute(List<Integer> partitions, ForClone command) {
-        for (ObjectReply reply : metadata.executeIn(partitions, command)) {
+    /** Executes a command in a partition and all higher ones. */
+    private void executeFrom(int first, ForClone command) {
+        requireAccepted(
+                metadata.acrossPartitions(count ->
+                        metadata.executeIn(
+                                IntStream.range(first, count).boxed().toList(), command)));
+    }
+
+    private static void requireAccepted(List<ObjectReply> replies) {
+        for (ObjectReply reply : replies) {
             if (reply instanceof ObjectRejected rejected) {
                 throw new CloneException(rejected.reason(), rejected.detail());
             }

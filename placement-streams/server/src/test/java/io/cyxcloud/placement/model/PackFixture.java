@@ -454,7 +454,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
 
     @Override
     public int partitionCount(Topic<?> topic) {
-        return topic.equals(Topics.OBJECT_COMMANDS) ? OBJECT_PARTITIONS : 1;
+        return topic.partitioning() == Topic.Partitioning.OBJECTS ? OBJECT_PARTITIONS : 1;
     }
 
     @Override

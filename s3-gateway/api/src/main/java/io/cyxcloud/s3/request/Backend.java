@@ -129,7 +129,7 @@ public record Backend(
     }
 
     public StreamId streamId() {
-        return new StreamId(ids.get());
+        return metadata.newStreamId(ids.get());
     }
 
     public VersionId versionId() {

@@ -69,7 +69,7 @@ public record ReplicationProgress(
         long failed = 0;
         long exceptionCount = 0;
         List<ExceptedVersion> exceptions = new ArrayList<>();
-        for (int partition = 0; partition < metadata.objectPartitions(); partition++) {
+        for (int partition = 0; metadata.hasObjectPartition(partition); partition++) {
             UnreplicatedResponse queue =
                     metadata.unreplicated(
                             new FindUnreplicated(partition, spec.bucket(), Bytes.EMPTY, 1));

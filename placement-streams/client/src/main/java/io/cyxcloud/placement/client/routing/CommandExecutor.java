@@ -7,11 +7,8 @@ import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.topic.RecordKeys;
-import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.query.BucketReply;
@@ -22,22 +19,29 @@ import io.cyxcloud.placement.api.query.MetadataResponse.BucketOutcomeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.IdentityOutcomeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectOutcomeResponse;
 import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.placement.api.query.Rejection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
- * Appends a command once and queries the partition's owner for its outcome. A failed append is
- * never retried, because it may have succeeded and the command could then take effect twice.
- * Thread-safe.
+ * Appends a command and queries the partition's owner for its outcome. A failed append is never
+ * retried, because it may have succeeded and the command could then take effect twice. A command
+ * that a paused or wrong partition rejected had no effect, and is appended again. Thread-safe.
  */
 public final class CommandExecutor {
     private final CommandLog log;
     private final RetryingQueryClient client;
+    private final Partitions partitions;
 
-    public CommandExecutor(CommandLog log, RetryingQueryClient client) {
+    public CommandExecutor(CommandLog log, RetryingQueryClient client, Partitions partitions) {
+        this.partitions = partitions;
         this.log = log;
         this.client = client;
     }
@@ -76,14 +80,18 @@ public final class CommandExecutor {
 
     public ObjectReply execute(ObjectCommand.ForKey command, Deadline deadline) {
         byte[] recordKey = RecordKeys.ofObject(command.bucket(), command.key());
-        int partition = RecordKeys.partition(recordKey, objectPartitions());
-        return execute(command, partition, recordKey, command.key(), deadline);
+        return execute(
+                command,
+                () -> RecordKeys.partition(recordKey, partitions.objectCount()),
+                recordKey,
+                command.key(),
+                deadline);
     }
 
-    /** Appends all commands, and then returns their outcomes in order. */
+    /** Appends independent commands, and then returns their outcomes in order. */
     public List<ObjectReply> executeAll(
             List<? extends ObjectCommand.ForKey> batch, Deadline deadline) {
-        int partitionCount = objectPartitions();
+        int partitionCount = partitions.objectCount();
         List<CompletableFuture<LogPosition>> appends = new ArrayList<>(batch.size());
         for (ObjectCommand.ForKey command : batch) {
             byte[] recordKey = RecordKeys.ofObject(command.bucket(), command.key());
@@ -94,21 +102,25 @@ public final class CommandExecutor {
                             recordKey,
                             command));
         }
-        List<ObjectReply> replies = new ArrayList<>(batch.size());
+        List<Supplier<ObjectReply>> replies = new ArrayList<>(batch.size());
         for (int i = 0; i < batch.size(); i++) {
-            replies.add(
-                    outcome(
-                            batch.get(i),
-                            batch.get(i).key(),
-                            await(appends.get(i), deadline),
-                            deadline));
+            ObjectCommand.ForKey command = batch.get(i);
+            ObjectReply reply =
+                    outcome(command, command.key(), await(appends.get(i), deadline), deadline);
+            replies.add(() -> mustRepeat(reply) ? execute(command, deadline) : reply);
         }
-        return replies;
+        return client.inParallel(replies, deadline);
     }
 
     /** Executes a bucket-wide command, such as a fence, on one object partition. */
     public ObjectReply execute(ObjectCommand.ForBucket command, int partition, Deadline deadline) {
-        return execute(command, partition, RecordKeys.ofBucket(command.bucket()), "", deadline);
+        return execute(
+                command, () -> partition, RecordKeys.ofBucket(command.bucket()), "", deadline);
+    }
+
+    /** Executes a repeatable command on every object partition. */
+    public List<ObjectReply> executeInAll(ObjectCommand.ForBucket command, Deadline deadline) {
+        return partitions.inAll(deadline, partition -> execute(command, partition, deadline));
     }
 
     /** Appends an idle tick to an object partition. Later reads wait until it is applied. */
@@ -121,16 +133,21 @@ public final class CommandExecutor {
                         deadline);
     }
 
-    public int partitionOf(BucketId bucket, String key) {
-        return RecordKeys.partition(RecordKeys.ofObject(bucket, key), objectPartitions());
-    }
-
-    public int partitionOf(StreamId stream) {
-        return RecordKeys.partition(RecordKeys.ofStream(stream), chunkPartitions());
-    }
-
-    public int chunkPartitions() {
-        return count(Topics.PLACEMENTS);
+    /** See {@link io.cyxcloud.placement.api.Metadata#appendToAll}. */
+    public List<Long> appendToAll(ObjectCommand command, Deadline deadline) {
+        byte[] key = RecordKeys.ofText("all");
+        List<Long> offsets = List.of();
+        // Every pause ends with a higher count, so an equal one proves that there was none.
+        for (int count = partitions.awaitWritable(0, deadline);
+                count != offsets.size();
+                count = partitions.awaitWritable(0, deadline)) {
+            var appends =
+                    IntStream.range(0, count)
+                            .mapToObj(to -> log.append(Topics.OBJECT_COMMANDS, to, key, command))
+                            .toList();
+            offsets = appends.stream().map(append -> await(append, deadline).offset()).toList();
+        }
+        return offsets;
     }
 
     /**
@@ -145,19 +162,36 @@ public final class CommandExecutor {
         }
     }
 
-    public int objectPartitions() {
-        return count(Topics.OBJECT_COMMANDS);
+    public Partitions partitions() {
+        return partitions;
     }
 
     private ObjectReply execute(
             ObjectCommand.ForBucket command,
-            int partition,
+            IntSupplier route,
             byte[] recordKey,
             String key,
             Deadline deadline) {
-        LogPosition at =
-                await(log.append(Topics.OBJECT_COMMANDS, partition, recordKey, command), deadline);
-        return outcome(command, key, at, deadline);
+        while (true) {
+            int partition = route.getAsInt();
+            LogPosition at =
+                    await(
+                            log.append(Topics.OBJECT_COMMANDS, partition, recordKey, command),
+                            deadline);
+            ObjectReply reply = outcome(command, key, at, deadline);
+            if (!mustRepeat(reply)) {
+                return reply;
+            }
+            deadline.sleep(Partitions.POLL);
+            // Polling with the command itself would fill the log with inline bodies.
+            var _ = partitions.awaitWritable(partition, deadline);
+        }
+    }
+
+    private static boolean mustRepeat(ObjectReply reply) {
+        return reply instanceof ObjectRejected rejected
+                && (rejected.reason() == Rejection.WRITES_PAUSED
+                        || rejected.reason() == Rejection.WRONG_PARTITION);
     }
 
     private ObjectReply outcome(
@@ -176,13 +210,5 @@ public final class CommandExecutor {
 
     private static LogPosition await(CompletableFuture<LogPosition> append, Deadline deadline) {
         return deadline.await(append);
-    }
-
-    private int count(Topic<?> topic) {
-        try {
-            return log.partitionCount(topic);
-        } catch (LogUnavailableException e) {
-            throw new MetadataUnavailableException(String.valueOf(e.getMessage()), e);
-        }
     }
 }

@@ -10,6 +10,7 @@ import io.cyxcloud.placement.api.query.MetadataResponse.NotOwnerResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.OutOfHistoryResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.OutcomeUnknownResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.UnavailableResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.WrongPartitionResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,9 @@ public final class RetryingQueryClient implements AutoCloseable {
             }
             if (response instanceof OutOfHistoryResponse outOfHistory) {
                 throw new OutOfHistoryException(outOfHistory.fromMs());
+            }
+            if (response instanceof WrongPartitionResponse(int partitionCount)) {
+                throw new WrongPartitionException(partitionCount);
             }
             if (!(response instanceof NotOwnerResponse
                     || response instanceof UnavailableResponse)) {
